@@ -12,6 +12,7 @@ struct BackupContents: Sendable {
     let metadata: SnapshotMetadata
     /// The time of its last entry.
     let time: WallTime
+    let digest: UInt64
     /// Nil if it was made during a restore.
     let history: SiteHistory?
     /// The time of the state with which a restore began that history; nil if it is unknown.
@@ -40,10 +41,13 @@ struct BackupContents: Sendable {
         self.file = file
         cluster = try snapshot.cluster()
         time = WallTime(milliseconds: settings.wallStamp)
+        digest = settings.digest
         // A restore records its history only at its end.
         let isRestoring = small.contains(RestoreStage.running.fields)
         history = isRestoring ? nil : SiteHistory(of: "\(cluster)", settings: small)
-        start = small.lazy.compactMap(SiteOrigin.init).first?.reach?.stateTime
+        start = small.lazy.compactMap(SiteOrigin.init).first.flatMap {
+            $0.rolledBack == nil ? $0.reach?.stateTime : nil
+        }
         pictures = found
         federates = small.contains { FederationSetting($0)?.state == .on }
     }

@@ -6,14 +6,16 @@ import WriteAheadLog
 
 /// The pictures of a backup that somebody saves, checks or restores by a command, and the messages about them.
 struct BackupPictures {
-    let folder: BackupFolder
+    let place: BackupPlace
     let needed: Set<BlobID>
 
     /// - Parameter backup: the snapshot file. All of it is read.
     init(beside backup: String) throws {
-        folder = BackupFolder(path: UserDirectories.parent(backup))
+        place = BackupPlace(folder: UserDirectories.parent(backup))
         needed = try BackupContents(of: backup).pictures
     }
+
+    private var path: String { "\(place)/pictures" }
 
     // MARK: - Saving
 
@@ -45,54 +47,61 @@ struct BackupPictures {
         return nil
     }
 
-    private func save(_ source: BackupLocation.PictureSource) async throws {
+    private func save(_ source: BackupPlace.PictureSource) async throws {
         // Without a folder of pictures, there are none to delete either.
-        guard !needed.isEmpty || FileManager.default.fileExists(atPath: folder.picturesPath) else { return }
-        let lock = try await folder.lockPictures {
-            Terminal.complain("another backup saves pictures in \(folder.picturesPath): waiting for it")
+        guard !needed.isEmpty || FileManager.default.fileExists(atPath: path) else { return }
+        let lock = try await place.folder?.lock {
+            Terminal.complain("another backup saves pictures in \(path): waiting for it")
         }
         defer { lock?.close() }
-        let bar = ProgressBar("saving pictures", total: needed.count)
-        let saved = try await folder.save(needed, from: source, show: bar.show)
+        let lacking = try await unreadable()
+        let bar = ProgressBar("saving pictures", total: lacking.count)
+        let missing = try await place.save(lacking, from: source, show: bar.show)
         bar.end()
-        let (deleted, damaged) = try await folder.deleteUnusedPictures()
+        let (deleted, damaged) = try await place.deleteUnusedPictures()
         Terminal.line(
-            "\(Self.count(needed.count - saved.missing.count)) in \(folder.picturesPath), \(saved.new) new"
+            "\(Self.count(needed.count - missing.count)) in \(path), \(lacking.count - missing.count) new"
                 + (deleted == 0 ? "" : ", \(deleted) deleted that no backup there needs"))
         for (name, problem) in damaged.sorted(by: { $0.key < $1.key }) {
             Terminal.complain(
                 "the older backup \(name) cannot be read: delete it, or move it away with a copy of the pictures. Until then, unused pictures are not deleted: \(problem)"
             )
         }
-        guard !saved.missing.isEmpty else { return }
-        Terminal.complain("no server that answers has \(Self.list(saved.missing)): posts can no longer show them")
+        guard !missing.isEmpty else { return }
+        Terminal.complain("no server that answers has \(Self.list(missing)): posts can no longer show them")
     }
 
     // MARK: - Checking
 
+    private func unreadable() async throws -> [BlobID] {
+        let bar = ProgressBar("reading pictures", total: needed.count)
+        defer { bar.end() }
+        return try await place.unreadable(needed, show: bar.show)
+    }
+
     /// Reads every picture that the backup needs.
     /// - Throws: an error that lists the pictures that a restored cluster would lack.
     func check() async throws {
-        let lacking = needed.subtracting(try await folder.whole(needed)).sorted()
+        let lacking = try await unreadable()
         guard !lacking.isEmpty else { return }
         throw CLIError(
             .failed,
-            "\(Self.list(lacking)) damaged or missing in \(folder.picturesPath). Save another backup there, which fetches them again"
+            "\(Self.list(lacking)) damaged or missing in \(path). Save another backup there, which fetches them again"
         )
     }
 
     // MARK: - Restoring
 
-    static func restore(_ found: RestoreSearch.Found, from folder: BackupFolder, to data: String) async throws {
+    static func restore(_ found: RestoreSearch.Found, from place: BackupPlace, to data: String) async throws {
         let needed = found.contents.pictures
         guard !needed.isEmpty else { return }
         let bar = ProgressBar("restoring pictures", total: needed.count)
-        let missing = try await found.restorePictures(from: folder, to: data, show: bar.show)
+        let missing = try await found.restorePictures(from: place, to: data, show: bar.show)
         bar.end()
-        Terminal.line("\(Self.count(needed.count - missing.count)) restored from \(folder.picturesPath)")
+        Terminal.line("\(Self.count(needed.count - missing.count)) restored from \(place)/pictures")
         guard !missing.isEmpty else { return }
         Terminal.complain(
-            "\(folder.picturesPath) lacks \(Self.list(missing)). Put them there and restore into another new directory, or go on without them"
+            "\(place)/pictures lacks \(Self.list(missing)). Put them there and restore into another new directory, or go on without them"
         )
     }
 
@@ -100,7 +109,7 @@ struct BackupPictures {
         Figures.count(count, "picture")
     }
 
-    private static func list(_ ids: [BlobID]) -> String {
+    static func list(_ ids: [BlobID]) -> String {
         let named = ids.prefix(3).map(\.description).joined(separator: ", ")
         return "\(count(ids.count)) (\(named)\(ids.count > 3 ? ", …" : ""))"
     }

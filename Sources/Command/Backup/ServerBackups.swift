@@ -15,149 +15,177 @@ import WriteAheadLog
 
 /// The backups that a running server makes.
 final class ServerBackups: SiteBackups {
-    let isNamed: Bool
-    private let location: any BackupLocation
+    private struct State {
+        /// The place's backups at the last survey, and those among them that are of a history.
+        var survey: (all: [SavedBackup], history: SiteHistory, own: [SavedBackup], isComplete: Bool)?
+        /// The backup that was just written and read back.
+        var fresh: String?
+        /// For the folder of a backup that somebody saved by hand. A disk that hangs gets no second request.
+        var second: (path: String, copier: LogCopier, isBusy: Bool)?
+        /// Its last result.
+        var secondResult: (history: SiteHistory, result: LogCopyState?)?
+    }
+
+    private let setting: BackupSetting
     private let server: Server
     private let data: String
     private let log: ServerLog
     private let onRestart: @Sendable () -> Void
-
     private let copier: LogCopier
-    /// For the folder of the last backup, if somebody saved that by hand. A disk that hangs gets no second request.
-    private let secondCopier = Mutex<(path: String, copier: LogCopier, isBusy: Bool)?>(nil)
+    private let state = Mutex(State())
 
     /// - Parameters:
     ///   - data: the server's data directory.
     ///   - onRestart: ends this server and starts it again.
     init(
-        _ place: BackupSetting, _ server: Server, data: String, log: ServerLog,
+        _ setting: BackupSetting, _ server: Server, data: String, log: ServerLog,
         onRestart: @escaping @Sendable () -> Void
     ) {
-        location = place.location
-        isNamed = place.isNamed
-        copier = LogCopier(to: place.location, from: server)
-        self.server = server
-        self.data = data
-        self.log = log
-        self.onRestart = onRestart
+        (self.setting, self.server, self.data, self.log, self.onRestart) = (setting, server, data, log, onRestart)
+        copier = LogCopier(to: setting.place, from: server)
     }
 
-    var place: String { "\(location)" }
+    private var location: BackupPlace { setting.place }
+    private var trial: NightlyTrial { NightlyTrial(setting: setting, source: server, scratch: data + "/trial-restore") }
 
-    /// Servers take turns by their names, so that the same one makes all backups as long as it runs.
+    var place: String { "\(location)" }
+    var isNamed: Bool { setting.isNamed }
+    var isBucket: Bool { location.folder == nil }
+    var serverName: String { server.name }
+    var machine: String { Self.machine }
+    var cluster: String { "\(server.cluster)" }
+    var members: [String: String] { Dictionary(server.status.cluster.members.map { ($0.name, "\($0.id)") }) { $1 } }
+
     var turn: Int {
         let status = server.status.cluster
         return status.members.count { $0.isReachable && $0.name < status.server }
     }
 
-    var isOnDataDisk: Bool {
-        get async {
-            guard let folder = location as? BackupFolder else { return false }
-            return await blocking { [data] in
-                var path = folder.path
-                var (place, own) = (stat(), stat())
-                // The first backup makes the folder.
-                while stat(path, &place) != 0, path != "/", path != "." { path = UserDirectories.parent(path) }
-                return stat(data, &own) == 0 && place.st_dev == own.st_dev
-            }
-        }
-    }
-
-    /// Each request to a bucket costs a little.
-    var searchPause: Duration { location is BackupBucket ? .seconds(15) : .seconds(2) }
-
-    var copyPause: Duration { location is BackupBucket ? .seconds(3) : .seconds(2) }
-
-    private var search: BackupSearch {
-        BackupSearch(
-            location: location, status: server.status.cluster,
-            restored: WallTime(milliseconds: server.origin?.time ?? 0))
-    }
-
-    func find(_ last: Backup) async throws -> BackupFinding { try await search.find(last) }
-
-    func confirm(_ last: Backup) async throws {
-        guard let former = last.keeper, let own = await search.keeper(), former.member == own.member,
-            former.place == own.place, let disk = former.mountPoint, let now = own.mountPoint, disk != now,
-            disk.hasPrefix(now)
-        else { return }
-        throw CLIError(
-            .failed,
-            "the disk of \(location) is missing: mount it at \(disk), or make a backup on the page /admin/backups")
-    }
-
-    var serverName: String { server.name }
-    var cluster: String { "\(server.cluster)" }
-
     func setAwaitsRestore(_ awaits: Bool) { server.setAwaitsRestore(awaits) }
     func warn(_ sentence: String) { log.warn(sentence) }
     func restart() { onRestart() }
 
+    // MARK: - Looking
+
     func backups() async throws -> [SavedBackup] { try await location.backups() }
+
+    func survey(_ history: SiteHistory) async throws -> PlaceSurvey {
+        let (all, known) = (try await location.backups(), state.withLock { $0.survey })
+        var survey = PlaceSurvey()
+        if let known, known.isComplete, known.all == all, known.history == history {
+            survey.backups = known.own
+        } else {
+            let catalog = all.isEmpty ? BackupCatalog() : try await BackupCatalog(of: location)
+            var own = catalog.backups(of: history, upTo: try await server.applied()).map(\.saved)
+            // A backup that cannot be read just now is not gone.
+            if let known, known.history == history, catalog.failure != nil { own += known.own }
+            survey.backups = all.filter(own.contains)
+            state.withLock { [survey] in $0.survey = (all, history, survey.backups, catalog.failure == nil) }
+        }
+        survey.isInUse = all.contains { SavedBackup.time(ofName: $0.name) != nil }
+        if let disk = await location.folder?.disk(comparedWith: data) {
+            (survey.mountPoint, survey.isOnDataDisk) = disk
+        }
+        return survey
+    }
+
+    func isGone(_ saved: Backup) async -> Bool {
+        await blocking {
+            // Under systemd, a server sees neither homes nor the machine's `/tmp`.
+            let isHidden =
+                ["/tmp/", "/var/tmp/"].contains(where: saved.file.hasPrefix)
+                && SystemFile.text("/proc/self/mountinfo").contains("/systemd-private-")
+            var status = stat()
+            return !isHidden
+                && (stat(saved.file, &status) == 0 ? status.st_size == 0 : errno == ENOENT || errno == ENOTDIR)
+        }
+    }
 
     // MARK: - Making
 
-    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport {
-        let name = SavedBackup.name(at: time, isExtra: kept == nil)
-        let blobs = server.blobs
+    func make(_ name: String, in history: SiteHistory, unlessBeyond known: [SavedBackup]?) async throws -> String? {
+        let lock = try await location.folder?.lock()
+        defer { lock?.close() }
+        let earlier = try await survey(history).backups
+        if let known, earlier.contains(where: { !known.contains($0) }) { return nil }
+        // Another site may have taken the name. The next attempt has another.
+        guard !names.contains(name) else { return nil }
         // The server may delete this snapshot while the pictures are saved, but an open file outlives its name.
         let file = try FileHandle(forReadingFrom: URL(fileURLWithPath: try await newestSnapshot()))
         defer { try? file.close() }
         let snapshot = "/proc/self/fd/\(file.fileDescriptor)"
-        let needed = try await blocking { () throws in try BackupContents(of: snapshot).pictures }
-        let rotation = BackupRotation(
-            kept: kept, began: history.began, formerClusters: try await clusters(before: history))
-        let saved = try await location.add(snapshot, needing: needed, as: name, rotation) { id in
-            do throws(BlobFailure) {
-                return try await blobs.open(id)?.bytes()
-            } catch {
-                // While a file cannot be read, or the object store is out of order, a backup without some new pictures is better than none. The next one gets them.
-                guard error.kind == .outOfOrder else { throw error }
-                return nil
-            }
+        let backup = try await blocking { () throws in try BackupContents(of: snapshot) }
+        // The log must reach this backup. A new name makes the copier look at the place again. If the copy fails, the trial says so.
+        let copy = try? await copier.copy(history, backups: [name], turn: 0, isFinal: true)
+        if case .diverged(let reason) = copy { throw Failure(.busy, reason) }
+        // The pictures come first, so that a stop leaves no backup without them.
+        let (new, missing) = try await save(picturesOf: backup)
+        try await location.save(backup, as: name)
+        // Without a lock, another server may have taken the new pictures for unused ones.
+        if lock == nil { _ = try await save(picturesOf: backup) }
+        state.withLock { $0.fresh = name }
+        log.say("the backup \(location)/\(name) is complete, with \(new, "new picture")")
+        if missing > 0 { warn("the backup \(location)/\(name) lacks \(missing, "picture") that cannot be read") }
+        // Admins were told of a gap that this backup closes.
+        if case .interrupted = copy { return name }
+        return earlier.last { $0.name != name && $0.time <= server.now }?.name ?? name
+    }
+
+    private func save(picturesOf backup: BackupContents) async throws -> (new: Int, missing: Int) {
+        let lacking = backup.pictures.subtracting(try await location.pictures().keys)
+        let missing = try await location.save(lacking, from: server.pictureForBackup).count
+        return (lacking.count - missing, missing)
+    }
+
+    func tryRestore(of base: String, until backup: String) async throws {
+        do { try await trial.run(from: base, until: backup) } catch {
+            state.withLock { $0.fresh = nil }
+            throw error
         }
-        let backups = try await location.backups()
-        let backup = backups.last { $0.name == name }
-        if kept != nil, let oldest = backups.first {
-            await deleteLatestStates(of: rotation.formerClusters.union([history.cluster]), before: oldest.time)
-        }
-        var report = BackupReport(
-            backup ?? SavedBackup(name: name, time: time, byteCount: 0), file: "\(location)/\(name)",
-            machine: Self.machine)
-        report.keeper = await search.keeper()
-        report.missingPictures = saved.missing
-        report.damaged = saved.damaged
-        log.say("the backup \(report.file) is complete, with \(saved.new, "new picture")")
-        if let reason = saved.undeleted {
-            log.warn(
-                "old backups or pictures stay in \(location), and the next backup tries again to delete them: \(reason)"
+        log.say("the trial restore of \(location)/\(backup) has succeeded")
+    }
+
+    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String] {
+        var rotation = rotation(in: location, history, retention)
+        rotation.fresh = state.withLock { $0.fresh.take() }
+        let damaged = try await run(rotation).damaged
+        for (name, problem) in damaged.sorted(by: { $0.key < $1.key }) {
+            warn(
+                "the older backup \(name) in \(place) is damaged or unreadable, so no unused pictures are deleted there: \(problem)"
             )
         }
-        return report
+        return damaged
     }
 
-    private func clusters(before history: SiteHistory) async throws -> Set<String> {
-        guard history.began > .epoch else { return [] }
-        let logs = try await location.logFiles(of: nil, from: .zero).map(\.history).filter { $0.site == history.site }
-        // Releases before 0.5.0 copied no log.
-        return Set(logs.map(\.cluster) + [history.site] + [server.origin].compactMap { $0?.cluster.description })
+    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool {
+        var rotation = rotation(in: BackupPlace(folder: folder), history, Retention(count: .max, oldest: oldest))
+        rotation.isSuperseded = true
+        return try await run(rotation).hasBackups
     }
 
-    /// A state that is older than all backups helps no restore, and has the passwords of deleted accounts.
-    private func deleteLatestStates(of clusters: Set<String>, before time: WallTime) async {
-        for cluster in clusters.compactMap({ UInt64($0, radix: 16).map(ClusterID.init) }) {
-            // The next backup tries again.
-            guard let stamp = try? await location.stampOfLatestState(of: cluster), stamp.time > .epoch,
-                stamp.time < time
-            else { continue }
-            try? await location.deleteLatestState(of: cluster)
-        }
+    private func rotation(in place: BackupPlace, _ history: SiteHistory, _ retention: Retention) -> BackupRotation {
+        BackupRotation(
+            place: place, history: history, retention: retention, formerCluster: server.origin?.cluster.description,
+            scratch: data + "/rotation.snapshot")
+    }
+
+    private func run(_ rotation: BackupRotation) async throws -> (damaged: [String: String], hasBackups: Bool) {
+        // The lock would make a folder that is missing.
+        guard try await !rotation.place.backups().isEmpty else { return ([:], false) }
+        let lock = try await rotation.place.folder?.lock()
+        defer { lock?.close() }
+        return try await rotation.run(at: server.now)
     }
 
     /// The path of a snapshot with everything that the cluster had when this was called.
     private func newestSnapshot() async throws -> String {
-        // A server that is cut off from the others would save an old state.
-        _ = try await server.store.acting(as: .operator).ask(.policy(space: ""), consistency: .linearizable)
+        while true {
+            // A server that is cut off from the others would save an old state.
+            _ = try await server.store.acting(as: .operator).ask(.policy(space: ""), consistency: .linearizable)
+            // After a long outage, the events have deleted texts for some more seconds. A backup would keep them for days.
+            guard await server.hasOverdueEvents() else { break }
+            try await Task.sleep(for: .milliseconds(500))
+        }
         guard let index = await server.saveSnapshot() else {
             throw CLIError(.failed, "no snapshot could be written within five minutes: see this server's log")
         }
@@ -178,37 +206,44 @@ final class ServerBackups: SiteBackups {
 
     // MARK: - Copying later changes
 
-    func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState {
-        let second = Task { await copyLog(of: history, besideOther: last, isFinal: isFinal) }
-        let state = try await copier.copy(history, last: last, turn: turn, isFinal: isFinal)
-        if isFinal { await second.value }
-        return state
+    private var names: [String] { state.withLock { $0.survey?.all.map(\.name) ?? [] } }
+
+    func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState {
+        let second = saved.map { saved in Task { await copyLog(of: history, besideSaved: saved, isFinal: isFinal) } }
+        let result = try await copier.copy(history, backups: names + [saved?.file ?? ""], turn: turn, isFinal: isFinal)
+        if isFinal { await second?.value }
+        guard case (history, .diverged(let reason)?)? = state.withLock({ $0.secondResult }) else { return result }
+        return .diverged(reason)
     }
 
-    private func copyLog(of history: SiteHistory, besideOther last: Backup, isFinal: Bool) async {
-        guard let path = otherFolder(of: last) else { return }
-        let copier = secondCopier.withLock { second -> LogCopier? in
-            if second?.path != path { second = (path, LogCopier(to: BackupFolder(path: path), from: server), false) }
-            guard second?.isBusy == false || isFinal else { return nil }
-            second?.isBusy = true
-            return second?.copier
+    /// Copies to the folder of a backup that somebody has saved by hand on this machine, outside this server's place.
+    private func copyLog(of history: SiteHistory, besideSaved saved: Backup, isFinal: Bool) async {
+        let path = UserDirectories.parent(saved.file)
+        guard saved.place == nil, saved.file.hasPrefix("/"), saved.machine == Self.machine,
+            path != URL(fileURLWithPath: place).standardizedFileURL.path
+        else { return }
+        let copier = state.withLock { state -> LogCopier? in
+            if state.second?.path != path {
+                state.second = (path, LogCopier(to: BackupPlace(folder: path), from: server), false)
+            }
+            guard state.second?.isBusy == false || isFinal else { return nil }
+            state.second?.isBusy = true
+            return state.second?.copier
         }
         guard let copier else { return }
         // The server may lack the right to write to a folder that somebody else chose. A restore from it says how far it knows the site.
-        _ = try? await copier.copy(history, last: last, turn: turn, isFinal: isFinal)
-        secondCopier.withLock { if $0?.path == path { $0?.isBusy = false } }
-    }
-
-    /// The folder of a backup that somebody has saved by hand on this machine, outside this server's place.
-    private func otherFolder(of last: Backup) -> String? {
-        let folder = UserDirectories.parent(last.file)
-        guard last.keeper?.place == nil, last.file.hasPrefix("/"), last.machine == Self.machine else { return nil }
-        return folder == URL(fileURLWithPath: place).standardizedFileURL.path ? nil : folder
+        let result = try? await copier.copy(history, backups: [saved.file], turn: turn, isFinal: isFinal)
+        state.withLock { state in
+            if state.second?.path == path { state.second?.isBusy = false }
+            state.secondResult = (history, result)
+        }
     }
 
     // MARK: - Restoring
 
-    func histories() async throws -> [HistoryEnd] { try await BackupCatalog(of: location).ends }
+    func histories() async throws -> [HistoryEnd] {
+        try await HistoryChoice(place: location, catalog: BackupCatalog(of: location)).offers()
+    }
 
     func restore(_ name: String, to goal: RestoreGoal) async throws {
         guard server.status.cluster.members.count == 1 else {
@@ -218,7 +253,7 @@ final class ServerBackups: SiteBackups {
         try staged.begin()
         defer { staged.removeScratch() }
         let search = RestoreSearch(
-            location: location, scratch: staged.scratchPath, tell: { [log] in log.say($0) }, warn: warn)
+            place: location, scratch: staged.scratchPath, tell: { [log] in log.say($0) }, warn: warn)
         let found = try await search.find(name, goal)
         let missing = try await found.restorePictures(from: location, to: staged.workPath)
         if !missing.isEmpty { log.warn("the backup \(found.backup) lacks \(BackupPictures.count(missing.count))") }
@@ -235,16 +270,15 @@ final class ServerBackups: SiteBackups {
 
     func open(_ name: String) async throws -> any OpenBlob {
         let path = "\(data)/download-\(UInt64.random(in: 0 ... .max)).tmp"
-        try await location.fetch(name, to: path)
         defer { unlink(path) }
-        return try FetchedBackup(path)
+        return try FetchedBackup(await location.file(of: name, orCopyAt: path))
     }
 
     func pictures(neededBy name: String) async throws -> Set<BlobID> { try await location.pictures(neededBy: name) }
     func picture(_ id: BlobID) async throws -> [UInt8]? { try await location.picture(id) }
 }
 
-/// A copy of a backup that has no name any more. It disappears with this object.
+/// An open backup, which stays readable although it is deleted.
 private final class FetchedBackup: OpenBlob {
     private let file: PosixFile
     let byteCount: Int

@@ -8,32 +8,62 @@ import WriteAheadLog
 struct OperatorSnapshotCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "snapshot", abstract: "Inspect, save and restore a server's snapshots.",
-        subcommands: [SnapshotInspectCommand.self, SnapshotSaveCommand.self, SnapshotRestoreCommand.self])
+        subcommands: [
+            SnapshotInspectCommand.self, SnapshotSaveCommand.self, SnapshotRestoreCommand.self,
+            SnapshotTrialCommand.self,
+        ])
 }
 
 struct SnapshotInspectCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "inspect",
-        abstract: "Show a server's snapshots, and verify every checksum.",
+        abstract: "Restore backups on trial, or verify a server's snapshots.",
         discussion: """
+              starling operator snapshot inspect backups
+              starling operator snapshot inspect https://s3.example/bucket --object-store-key-file key
+
+            This reads every backup, the copied log and the pictures, and replays the log in a scratch folder. It says until \
+            when a restore would know the site. It changes nothing in the folder or bucket, and starts no site.
+
               starling operator snapshot inspect data
               starling operator snapshot inspect backup.snapshot
 
-            Exits with 1 if a snapshot is damaged, or if pictures of a saved one are damaged or missing beside it.
+            These verify the checksums of a server's snapshots, or of one backup and its pictures. All exit with 1 if \
+            something is damaged or missing.
             """)
 
-    @Argument(help: ArgumentHelp("The server's data directory, or a saved snapshot.", valueName: "directory"))
+    @Argument(
+        help: ArgumentHelp("A folder or bucket with backups, a data directory, or one backup.", valueName: "directory"))
     var directory: String
     @Flag(help: "Print JSON.")
     var json = false
+    @Option(help: ArgumentHelp("Where the scratch folder goes. Default: $TMPDIR, or /var/tmp.", valueName: "directory"))
+    var scratch: String?
+    @OptionGroup var bucket: BucketOptions
 
     func run() async throws {
+        if try !OptionalFile.exists(path + "/identity") {
+            if !directory.contains("://"), try !OptionalFile.exists(path) {
+                throw CLIError(
+                    .notFound, "\(directory) is not the data directory of a server, nor a backup: it is missing")
+            }
+            let (place, name) = try bucket.place(directory)
+            if name == nil { return try await PlaceInspection(place: place).show(in: scratch, asJSON: json) }
+            guard isFile, access(path + ".0001", F_OK) != 0 else {
+                throw CLIError(.wrongUsage, "\(directory) is not one file: inspect all of \(place)")
+            }
+        }
         let snapshots = try inspect()
         json ? Terminal.line(JSON.array(snapshots.map(\.json)).text) : show(snapshots)
         guard snapshots.allSatisfy({ $0.problem == nil }) else {
             throw CLIError(.failed, json ? "" : "a snapshot in \(directory) is damaged")
         }
-        if isFile { try await BackupPictures(beside: path).check() }
+        guard isFile else { return }
+        try await BackupPictures(beside: path).check()
+        let folder = UserDirectories.parent(path)
+        if !json, access(folder + "/copied-log", F_OK) == 0 {
+            Terminal.say("The copied log beside it was not read. To try a whole restore, inspect \(folder).")
+        }
     }
 
     private var path: String { UserDirectories.expanded(directory) }
@@ -44,8 +74,7 @@ struct SnapshotInspectCommand: AsyncParsableCommand {
     }
 
     private func inspect() throws -> [SnapshotInspection] {
-        if isFile { try InputFile.check(path) } else { _ = try dataDirectory(directory) }
-        return isFile
+        isFile
             ? [try SnapshotInspection.inspect(file: path, files: PosixFileSystem())]
             : try SnapshotInspection.inspect(path, files: PosixFileSystem())
     }

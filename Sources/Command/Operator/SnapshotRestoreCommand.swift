@@ -17,7 +17,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
               starling cluster plan --servers a=127.0.0.1:7440 --out plan
               starling operator snapshot restore backups --data data --plan plan/a.plan.json
 
-            With the folder of the backups, this replays the log that servers have copied there, so only the last seconds are lost. \
+            With the folder or bucket of the backups, this replays the log that servers have copied there, so only the last seconds are lost. \
             With --until, or with one backup, it goes back. Later suspensions, deletions of posts and changes of passwords still hold.
 
               starling operator snapshot restore backups --until '2027-01-31 19:30' --data data --plan plan/a.plan.json
@@ -26,7 +26,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
             The plan must be for one server. Add further servers as members afterwards.
             """, suggestedFor: ["restore"])
 
-    @Argument(help: ArgumentHelp("The folder with the backups, or one backup.", valueName: "file"))
+    @Argument(help: ArgumentHelp("The folder or bucket with the backups, or one backup.", valueName: "file"))
     var file: String
     @Option(help: ArgumentHelp("The new server's data directory; it is created if needed.", valueName: "directory"))
     var data: String
@@ -41,6 +41,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
             "A surviving data directory of the former cluster. Its later suspensions and deletions then hold, too.",
             valueName: "directory"))
     var former: String?
+    @OptionGroup var bucket: BucketOptions
 
     func run() async throws {
         let new = try ServerPlan.read(from: UserDirectories.expanded(plan))
@@ -48,20 +49,20 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
             throw CLIError(.wrongUsage, "\(plan) lists \(new.servers.count, "server"): restore needs the plan of one")
         }
         let path = UserDirectories.expanded(data)
-        let (folder, name, goal) = try await source()
+        let (place, name, goal) = try await source()
         guard access(path + "/identity", F_OK) != 0 else { throw SnapshotRestorationError.inUse(path: path) }
         try LogDirectory.examine(path, files: PosixFileSystem())
-        let found = try await restore(name, goal, from: folder, to: path, as: new)
+        let found = try await restore(name, goal, from: place, to: path, as: new)
         let cluster = NewCluster(plan: new, data: path)
         try cluster.keepPlan()
         let source = goal == .backup ? file : found.backup + (found.isReplayed ? " and the log after it" : "")
         Terminal.line("\(path) holds the state of \(source), as server \(new.name) of cluster \(new.cluster).")
-        report(found, goal, folder)
+        report(found, goal, place)
         if found.contents.federates { Terminal.line(FederationAdmin.sentence(for: .copy).description) }
         cluster.sayHowToStart()
     }
 
-    private func source() async throws -> (BackupFolder, name: String, RestoreGoal) {
+    private func source() async throws -> (BackupPlace, name: String, RestoreGoal) {
         let goal = until.flatMap(RestoreGoal.init(until:))
         if let until, goal == nil {
             throw CLIError(
@@ -69,18 +70,9 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
                 "--until: \"\(until)\" is no time: write '2027-01-31 19:30' in UTC, '2027-01-31 20:30 +01:00' or 'latest'"
             )
         }
-        let source = UserDirectories.expanded(file)
-        var isFolder: ObjCBool = false
-        guard FileManager.default.fileExists(atPath: source, isDirectory: &isFolder), isFolder.boolValue else {
-            try InputFile.check(source)
-            let name = source.split(separator: "/").last.map(String.init) ?? source
-            return (BackupFolder(path: UserDirectories.parent(source)), name, goal ?? .backup)
-        }
-        let folder = BackupFolder(path: source)
-        guard try !OptionalFile.exists(source + "/identity") else {
-            throw CLIError(.wrongUsage, "\(file) is a server's data directory: name the folder with its backups")
-        }
-        let ends = try await BackupCatalog(of: folder).ends
+        let (place, name) = try bucket.place(file)
+        if let name { return (place, name, goal ?? .backup) }
+        let ends = try await HistoryChoice(place: place, catalog: BackupCatalog(of: place)).offers()
         guard let newest = ends.first else { throw CLIError(.notFound, "there is no backup in \(file)") }
         guard ends.allSatisfy({ $0.history.isOfSameSite(as: newest.history) }) else {
             let choices = ends.map { "\($0.backup) (until \(Decision.text(ofTime: $0.time)))" }.joined(separator: ", ")
@@ -91,14 +83,14 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
         }
         for other in ends.dropFirst() {
             Terminal.say(
-                "An earlier history ends at \(Decision.text(ofTime: other.time)). To restore that one, name \(other.backup) with --until latest."
+                "Another history ends at \(Decision.text(ofTime: other.time)). To restore that one, name \(other.backup) with --until latest."
             )
         }
-        return (folder, newest.backup, goal ?? .latest)
+        return (place, newest.backup, goal ?? .latest)
     }
 
     private func restore(
-        _ name: String, _ goal: RestoreGoal, from folder: BackupFolder, to path: String, as plan: ServerPlan
+        _ name: String, _ goal: RestoreGoal, from place: BackupPlace, to path: String, as plan: ServerPlan
     ) async throws -> RestoreSearch.Found {
         // An interrupted restore may leave files only there. Otherwise, the next one would refuse the directory.
         let blobs = LogDirectory<PosixFileSystem>.blobs(in: path)
@@ -111,31 +103,20 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
             rmdir(blobs)
             if isNew { rmdir(path) }
         }
-        let began = ContinuousClock.now
-        var bar: ProgressBar?
-        let search = RestoreSearch(
-            location: folder, scratch: scratch,
-            former: try former.map { try FormerDirectory(UserDirectories.expanded($0)) },
-            tell: { if .now - began > .seconds(1) { Terminal.progress($0 + "\n") } },
-            show: { done, total in
-                bar = bar ?? ProgressBar("replaying the log", total: total)
-                bar?.show(done)
-                if done == total { bar.take()?.end() }
-            }, warn: { Terminal.complain($0) })
-        let found = try await search.find(name, goal)
-        bar?.end()
-        try await BackupPictures.restore(found, from: folder, to: path)
+        let former = try former.map { try FormerDirectory(UserDirectories.expanded($0)) }
+        let found = try await RestoreSearch.findInTerminal(name, goal, in: place, scratch: scratch, former: former)
+        try await BackupPictures.restore(found, from: place, to: path)
         try await found.restore(
             to: path, cluster: plan.cluster, own: plan.own.member(id: NodeID(.random(in: 1 ... .max))),
             holder: "pid \(getpid()), operator snapshot restore")
         return found
     }
 
-    private func report(_ found: RestoreSearch.Found, _ goal: RestoreGoal, _ folder: BackupFolder) {
+    private func report(_ found: RestoreSearch.Found, _ goal: RestoreGoal, _ place: BackupPlace) {
         for sentence in found.reach.sentences { Terminal.say(sentence.description) }
         if found.hasNewer, goal == .backup {
             Terminal.say(
-                "\(folder) has later changes. To get them, restore into another directory with --until latest, or name that folder."
+                "\(place) has later changes. To get them, restore into another directory with --until latest, or name that folder."
             )
         }
         let isKnown = found.note.isEndOfLog || !found.note.later.isEmpty || found.hasNewer
@@ -145,5 +126,25 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
         if !isKnown || !found.reach.isRecent(at: WallTime(milliseconds: MachineClock.wallMilliseconds)) {
             Terminal.say("A site with accounts stays closed until you run `starling admin reopen`.")
         }
+    }
+}
+
+extension RestoreSearch {
+    /// `find`, with its progress.
+    static func findInTerminal(
+        _ name: String, _ goal: RestoreGoal, in place: BackupPlace, scratch: String, former: FormerDirectory? = nil
+    ) async throws -> Found {
+        let began = ContinuousClock.now
+        var bar: ProgressBar?
+        defer { bar?.end() }
+        let search = RestoreSearch(
+            place: place, scratch: scratch, former: former,
+            tell: { if .now - began > .seconds(1) { Terminal.progress($0 + "\n") } },
+            show: { done, total in
+                bar = bar ?? ProgressBar("replaying the log", total: total)
+                bar?.show(done)
+                if done == total { bar.take()?.end() }
+            }, warn: { Terminal.complain($0) })
+        return try await search.find(name, goal)
     }
 }

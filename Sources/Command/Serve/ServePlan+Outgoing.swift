@@ -86,10 +86,15 @@ extension ServePlan {
     static func backups(_ settings: Settings, _ data: String) throws(CLIError) -> BackupSetting {
         try requireOneBackupLocation(settings)
         if let bucket = try bucket(settings, .backupStore) {
-            return BackupSetting(location: BackupBucket(files: BucketFiles(bucket)), isNamed: true)
+            let environment = [
+                Setting.objectStoreKey: "\(bucket.keyID):\(bucket.secret)", .objectStoreRegion: bucket.region,
+                .outgoingProxy: settings[.outgoingProxy] ?? "",
+            ]
+            return BackupSetting(
+                place: BackupPlace(BackupBucket(files: BucketFiles(bucket))), isNamed: true, settings: environment)
         }
         let folder = settings[.backups].map(UserDirectories.expanded)
-        return BackupSetting(location: BackupFolder(path: folder ?? data + "/backups"), isNamed: folder != nil)
+        return BackupSetting(place: BackupPlace(folder: folder ?? data + "/backups"), isNamed: folder != nil)
     }
 
     static func requireOneBackupLocation(_ settings: Settings) throws(CLIError) {

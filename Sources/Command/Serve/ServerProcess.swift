@@ -72,7 +72,7 @@ struct ServerProcess {
         }
         if endsWithInput { try Self.watchInput() }
         try await checkPorts()
-        let staged = StagedRestore(data: configuration.dataDirectory, backups: "\(plan.backups.location)")
+        let staged = StagedRestore(data: configuration.dataDirectory, backups: "\(plan.backups.place)")
         let isRestored = try await blocking { () throws in try staged.finish() }
         if isRestored {
             log.say("the restored backup is in \(configuration.dataDirectory)")
@@ -146,7 +146,7 @@ struct ServerProcess {
     }
 
     private func adviceOnBackups() async -> String {
-        let place = plan.backups.location
+        let place = plan.backups.place
         let listing = Task { try await place.backups() }
         guard let newest = try? await listing.value(within: .seconds(10))?.last else {
             return
@@ -156,7 +156,7 @@ struct ServerProcess {
     }
 
     private func findsBackups() async -> Bool {
-        let listing = Task { [place = plan.backups.location] in try await place.backups() }
+        let listing = Task { [place = plan.backups.place] in try await place.backups() }
         return (try? await listing.value(within: .seconds(2)))?.isEmpty != true
     }
 

@@ -46,7 +46,7 @@ struct SetupPlan: Equatable {
     /// Whether the settings name a bucket, which `setup` does not pass on to other machines.
     var sharesObjectStore = false
     /// The new place of the backups, or nil if the settings keep theirs.
-    var backups: BackupPlace?
+    var backups: PlaceChoice?
     var start = Start.plan
     var paths = ServicePaths()
 

@@ -63,7 +63,7 @@ struct SetupReset {
     /// Says whether the backups move with the data, which the admin is about to delete. Nil if the server has no place for them.
     func noteOnBackups(of name: String) -> String? {
         let data = UserDirectories.real(paths.data(of: name))
-        let place = KeptBackupPlace(paths: paths).settings(of: name).flatMap { BackupPlace($0) }
+        let place = KeptBackupPlace(paths: paths).settings(of: name).flatMap { PlaceChoice($0) }
         let folder = UserDirectories.real(place?.name ?? data + "/backups")
         if let place, place.folder == nil || !folder.hasPrefix(data + "/") {
             return "The backups stay in \(place.name). The next `setup` uses that place again."

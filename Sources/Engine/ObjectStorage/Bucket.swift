@@ -39,7 +39,7 @@ public struct Bucket: Sendable {
         /// Lists the keys from `position` on that begin with `beginning`, in the folder and in those within it.
         func page(of beginning: String, at position: ListingCursor.Position) -> OutgoingURL {
             // The URL has the folder in encoded form already, except for the slashes.
-            let query = "list-type=2&prefix=" + folder.map { "\($0)%2F" }.joined() + beginning
+            let query = "list-type=2&prefix=" + folder.map { "\($0)%2F" }.joined() + PercentCoding.encode(beginning)
             // The parameters are sorted, as the signature requires.
             let whole =
                 switch position {
@@ -54,10 +54,10 @@ public struct Bucket: Sendable {
             (folder.map { PercentCoding.decode($0) ?? String($0) } + [name]).joined(separator: "/")
         }
 
-        /// The name of a key in the folder itself; nil if it is in a folder within.
-        func name(of key: String) -> String? {
-            let parts = key.split(separator: "/", omittingEmptySubsequences: false)
-            return parts.count == folder.count + 1 ? parts.last.map(String.init) : nil
+        /// The path of a key within the folder; nil if it is in a folder within, and `isDeep` is false.
+        func name(of key: String, isDeep: Bool) -> String? {
+            let parts = key.split(separator: "/", omittingEmptySubsequences: false).dropFirst(folder.count)
+            return parts.count == 1 || isDeep ? parts.joined(separator: "/") : nil
         }
     }
 }

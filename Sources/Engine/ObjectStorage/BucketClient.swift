@@ -101,7 +101,7 @@ struct BucketClient: Sendable {
         _ = try await send(OutgoingRequest("DELETE", bucket.address(of: name)))
     }
 
-    /// Lists the objects in the folder whose names begin with `beginning`.
+    /// Lists the objects in the folder whose names begin with `beginning`. If that has a slash, they may be in folders within.
     func list(_ beginning: String = "", after name: String? = nil) async throws(BlobFailure) -> [ListedObject] {
         var problem: BlobFailure?
         for listing in bucket.listings {
@@ -130,7 +130,7 @@ struct BucketClient: Sendable {
             for item in page.split(separator: "<Contents>", omittingEmptySubsequences: false).dropFirst() {
                 guard let key = XMLText.first("Key", in: item) else { continue }
                 newest = key
-                guard let name = listing.name(of: key) else { continue }
+                guard let name = listing.name(of: key, isDeep: beginning.contains("/")) else { continue }
                 objects.append(
                     ListedObject(
                         name: name, written: String((XMLText.first("LastModified", in: item) ?? "").prefix(19)),

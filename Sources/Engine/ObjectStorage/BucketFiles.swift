@@ -14,7 +14,7 @@ public struct BucketFiles: Sendable {
         client = BucketClient(bucket, timeouts: .inBackground, objectBytes: 1 << 30, now: now)
     }
 
-    /// - Parameter name: letters, digits, hyphens and full stops.
+    /// - Parameter name: letters, digits, hyphens, full stops and slashes.
     public func put(_ name: String, _ content: [UInt8]) async throws(BlobFailure) {
         try await client.put(name, content, hash: SHA256.hash(content))
     }
@@ -28,9 +28,12 @@ public struct BucketFiles: Sendable {
 
     public func delete(_ name: String) async throws(BlobFailure) { try await client.delete(name) }
 
-    /// The names that begin with `beginning`.
+    /// The sizes of the files whose names begin with `beginning`. If that has a slash, they may be in folders.
     /// - Parameter name: only names that are sorted after this one.
-    public func list(_ beginning: String, after name: String? = nil) async throws(BlobFailure) -> [String] {
-        try await client.list(beginning, after: name).map(\.name).filter { $0.hasPrefix(beginning) && $0 > name ?? "" }
+    public func list(_ beginning: String, after name: String? = nil) async throws(BlobFailure) -> [String: Int] {
+        let objects = try await client.list(beginning, after: name).filter {
+            $0.name.hasPrefix(beginning) && $0.name > name ?? ""
+        }
+        return Dictionary(objects.map { ($0.name, $0.byteCount ?? 0) }) { $1 }
     }
 }

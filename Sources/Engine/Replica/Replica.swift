@@ -150,6 +150,8 @@ public struct Replica: Sendable {
     /// The member to which this leader hands over.
     public var transferee: NodeID? { raft.status.transferee }
     public var appliedIndex: LogIndex { LogIndex(machine.appliedIndex) }
+    /// The state's digest at `appliedIndex`; nil if it is unknown. The machine's own may include a part of the next entry.
+    public var appliedDigest: UInt64? { digests.last.flatMap { $0.index == appliedIndex ? $0.digest : nil } }
     /// The position of this server's state. A read at this position sees at least as much at any other server, and a subscription from it neither
     /// misses nor repeats events.
     public var position: Position {

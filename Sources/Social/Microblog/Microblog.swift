@@ -39,7 +39,9 @@ package final class Microblog: Sendable {
     package let mail: MailService
     package let site: SiteService
     package let backups: BackupService
-    package let logCopy: LogCopyService
+    /// Both are nil without a place for backups.
+    package let logCopy: LogCopyService?
+    package let backupMaker: BackupMaker?
     package let problems: ProblemService
     package let restoring: RestoreService
     package let restoreChoice: RestoreChoice
@@ -191,7 +193,8 @@ package final class Microblog: Sendable {
             restored: settings.restored?.time)
         backups = BackupService(
             database: database, site: site, store: settings.backups, restored: settings.restored?.time)
-        logCopy = LogCopyService(database: database, backups: backups)
+        logCopy = settings.backups.map { [backups] in LogCopyService(backups: backups, store: $0) }
+        backupMaker = logCopy.map(BackupMaker.init)
         problems = ProblemService(
             database: database, site: site, backups: backups, mail: mail, directory: settings.directory,
             key: settings.serverKeys?.secretKey)
@@ -219,8 +222,8 @@ package final class Microblog: Sendable {
                 await index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
             }
             group.addTask { await self.restoreChoice.run() }
-            group.addTask { await self.backups.run() }
-            group.addTask { await self.logCopy.run() }
+            group.addTask { await self.backupMaker?.run() }
+            group.addTask { await self.logCopy?.run() }
             group.addTask { await self.runAfterUpgrade() }
             await timelines.words.follow(database.store, index)
         }
@@ -246,5 +249,5 @@ package final class Microblog: Sendable {
     }
 
     /// Saves the last changes beside the backups while a stopping server still answers.
-    package func saveBeforeStop() async { await logCopy.copyBeforeStop() }
+    package func saveBeforeStop() async { await logCopy?.copyBeforeStop() }
 }

@@ -68,11 +68,16 @@ struct OperationsRoutes: Sendable {
     /// Missing if this server cannot read it now.
     private func lastBackup() async -> [MetricFamily] {
         do {
-            let time = try await microblog.site.lastBackup()?.time.milliseconds ?? 0
+            let health = try await microblog.backups.health(at: microblog.clock.now)
             return [
                 .gauge(
                     "starling_last_backup_timestamp_seconds",
-                    "When the last good backup was made, in seconds since 1970; 0: never.", Double(time) / 1_000)
+                    "When the last good backup was made, in seconds since 1970; 0: never.",
+                    Double(health.last?.time.milliseconds ?? 0) / 1_000),
+                .gauge(
+                    "starling_last_trial_restore_timestamp_seconds",
+                    "When a trial restore last succeeded, in seconds since 1970; 0: never.",
+                    Double(health.tried?.milliseconds ?? 0) / 1_000),
             ]
         } catch { return [] }
     }

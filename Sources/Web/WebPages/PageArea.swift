@@ -31,6 +31,8 @@ extension PagePart {
     package var auditLog: AuditLog { parts.microblog.auditLog }
     package var autoDeletion: AutoDeletionService { parts.microblog.autoDeletion }
     package var backups: BackupService { parts.microblog.backups }
+    package var backupMaker: BackupMaker? { parts.microblog.backupMaker }
+    package var logCopy: LogCopyService? { parts.microblog.logCopy }
     package var problems: ProblemService { parts.microblog.problems }
     package var blocklists: BlocklistService { parts.microblog.blocklists }
     package var blogView: BlogView { parts.microblog.view }
@@ -54,7 +56,6 @@ extension PagePart {
     package var previews: PreviewService { parts.microblog.previews }
     package var relationships: RelationshipService { parts.microblog.relationships }
     package var restoreChoice: RestoreChoice { parts.microblog.restoreChoice }
-    package var logCopy: LogCopyService { parts.microblog.logCopy }
     package var restoring: RestoreService { parts.microblog.restoring }
     package var secrets: SecretService { parts.microblog.secrets }
     package var sessions: SessionService { parts.microblog.sessions }

@@ -8,199 +8,190 @@ import Testing
 @testable import WriteAheadLog
 @testable import starling
 
-/// A place where each backup is only the list of its pictures.
-private final class PlaceInMemory: BackupLocation {
-    struct State {
-        var backups: [String: Set<BlobID>]
-        var pictures: Set<BlobID>
-        var damaged: Set<String> = []
-        /// The backups and pictures that cannot be deleted.
-        var locked: Set<String> = []
-    }
-
+/// A bucket whose backups have only a header and an index.
+private final class BucketInMemory: BackupFiles {
     let description = "memory"
-    let state: Mutex<State>
-    let needed: Set<BlobID>
-    /// The clusters that made the backups, if it was not cluster 1.
-    private let makers: [String: ClusterID]
+    let files = Mutex<[String: [UInt8]]>([:])
+    /// The beginnings of the paths that cannot be deleted.
+    let locked = Mutex<[String]>([])
+    let isUnreadable = Mutex(false)
     /// The action of another server, which runs after this one has listed the backups.
-    private let meanwhile: @Sendable (inout State) -> Void
+    let meanwhile = Mutex<(@Sendable () -> Void)?>(nil)
 
-    /// - Parameter needed: the pictures of new backups.
-    init(
-        _ state: State, needed: Set<BlobID> = [], makers: [String: ClusterID] = [:],
-        meanwhile: @escaping @Sendable (inout State) -> Void = { _ in }
-    ) {
-        self.state = Mutex(state)
-        (self.needed, self.makers, self.meanwhile) = (needed, makers, meanwhile)
+    func paths(_ prefix: String, after path: String) async throws -> [String] {
+        files.withLock { $0.keys.filter { $0.hasPrefix(prefix) && $0 > path } }
+    }
+    func topFiles() async throws -> [String: Int] {
+        defer { meanwhile.withLock { $0.take() }?() }
+        return files.withLock { $0.filter { $0.key.hasPrefix("starling-") }.mapValues(\.count) }
+    }
+    func content(of path: String, upTo count: Int?) async throws -> [UInt8]? {
+        if isUnreadable.withLock({ $0 }) { throw CLIError(.failed, "unreadable") }
+        return files.withLock { $0[path].map { Array($0.prefix(count ?? .max)) } }
+    }
+    func save(_ content: [UInt8], as path: String) async throws { files.withLock { $0[path] = content } }
+    func delete(_ path: String) async throws {
+        if locked.withLock({ $0.contains(where: path.hasPrefix) }) { throw CLIError(.failed, "locked") }
+        files.withLock { $0[path] = nil }
     }
 
-    var names: [String] { state.withLock { $0.backups.keys.sorted() } }
-
-    func backups() async throws -> [SavedBackup] {
-        state.withLock { state in
-            defer { meanwhile(&state) }
-            return state.backups.keys.sorted().map {
-                SavedBackup(name: $0, time: SavedBackup.time(ofName: $0) ?? .epoch, byteCount: 0)
-            }
+    /// - Parameter history: nil for the layout of release 0.5.0.
+    func add(_ name: String, of history: SiteHistory?, cluster: UInt64 = 1, pictures: Set<BlobID> = [], parts: Int = 1)
+    {
+        files.withLock { files in
+            files[history == nil ? name + ".0000" : name] =
+                FileHeader(magic: .snapshot, cluster: ClusterID(cluster), node: NodeID(1)).encoded()
+            files[name + ".index"] = BackupIndex(parts: parts, byteCount: 1, history: history, pictures: pictures).bytes
+            for id in pictures { files[history == nil ? "picture-\(id)" : "pictures/\("\(id)".prefix(2))/\(id)"] = [] }
         }
     }
-    func save(_ snapshot: String, as name: String) async throws { state.withLock { $0.backups[name] = needed } }
-    func fetch(_ name: String, to file: String) async throws {}
-    private func requireUnlocked(_ name: String) throws {
-        if state.withLock({ $0.locked.contains(name) }) { throw CLIError(.failed, "locked") }
-    }
-    func delete(_ name: String) async throws {
-        try requireUnlocked(name)
-        state.withLock { $0.backups[name] = nil }
-    }
-    func pictures(neededBy name: String) async throws -> Set<BlobID> {
-        guard !state.withLock({ $0.damaged.contains(name) }) else { throw CLIError(.failed, "damaged") }
-        return state.withLock { $0.backups[name] ?? [] }
-    }
-    func header(of name: String) async throws -> [UInt8] {
-        FileHeader(magic: .snapshot, cluster: makers[name] ?? ClusterID(1), node: NodeID(1)).encoded()
-    }
-    func lockPictures(onWait: () -> Void) async throws -> PosixLock? { nil }
-    func pictures() async throws -> Set<BlobID> { state.withLock { $0.pictures } }
-    func whole(_ pictures: Set<BlobID>) async throws -> Set<BlobID> { pictures.intersection(try await self.pictures()) }
-    func picture(_ id: BlobID) async throws -> [UInt8]? { nil }
-    func save(_ content: [UInt8], as picture: BlobID) async throws {
-        _ = state.withLock { $0.pictures.insert(picture) }
-    }
-    func delete(_ picture: BlobID) async throws {
-        try requireUnlocked(picture.description)
-        _ = state.withLock { $0.pictures.remove(picture) }
-    }
-    func latestState(of cluster: ClusterID, upTo count: Int?) async throws -> [UInt8]? { nil }
-    func deleteLatestState(of cluster: ClusterID) async throws {}
-    func prepareLog() async throws {}
-    func logFiles(of history: SiteHistory?, from index: LogIndex) async throws -> [LogFile] { [] }
-    func content(of file: LogFile) async throws -> [UInt8]? { nil }
-    func save(_ content: [UInt8], as file: LogFile) async throws {}
-    func delete(_ file: LogFile) async throws {}
 }
 
 @Suite("Backup destinations")
 struct BackupPlaceTests {
-    private static let names = (1...3).map { "starling-2026-12-2\($0)-030000.snapshot" }
+    private static let names = (1...4).map { "starling-2026-12-2\($0)-030000.snapshot" }
+    private static let times = names.compactMap(SavedBackup.time(ofName:))
     private let old = BlobID(of: [1])
     private let new = BlobID(of: [2])
+    private let history = SiteHistory(of: "\(ClusterID(1))")
+    private let bucket = BucketInMemory()
+    private var place: BackupPlace { BackupPlace(bucket) }
 
-    private struct Full: Error {}
-
-    @Test("Locked files neither fail a backup nor keep other old files, and a locked backup keeps its pictures")
-    func locked() async throws {
-        let unused = Set((10..<30).map { BlobID(of: [$0]) })
-        let place = PlaceInMemory(
-            .init(
-                backups: [Self.names[0]: unused, Self.names[1]: [old]], pictures: unused.union([old, new]),
-                locked: [Self.names[1], new.description]))
-        let added = try await place.add("", needing: [], as: Self.names[2], .init(kept: 1)) { _ in nil }
-        #expect(added.undeleted?.contains("locked") == true)
-        #expect(place.names == [Self.names[1], Self.names[2]])
-        #expect(try await place.pictures() == [old, new])
+    /// - Returns: the backups that are left.
+    @discardableResult
+    private func rotate(
+        after fresh: String?, _ retention: Retention, in history: SiteHistory? = nil, isSuperseded: Bool = false
+    ) async throws -> [String] {
+        let directory = try TemporaryDirectory()
+        _ = try await BackupRotation(
+            place: place, history: history ?? self.history, retention: retention, fresh: fresh,
+            isSuperseded: isSuperseded, scratch: directory.path + "/copy"
+        ).run(at: Self.times[3])
+        return try await place.backups().map(\.name)
     }
 
-    @Test("Earlier backups stay until a new one is complete with its pictures")
-    func incomplete() async throws {
-        let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set([old])) })
-        let place = PlaceInMemory(.init(backups: earlier, pictures: [old]), needed: [new])
-        await #expect(throws: Full.self) {
-            _ = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 2)) { _ in
-                #expect(place.names.count == 2, "a stop at this moment would leave a backup without its picture")
-                throw Full()
-            }
-        }
-        #expect(place.names == Array(Self.names.prefix(2)))
-        let added = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 2)) { _ in [2] }
-        #expect(place.names == Array(Self.names.suffix(2)) && added.new == 1 && added.missing == 0)
+    @Test("Backups go by their number or their age, with all their files, also in the layout of an earlier release")
+    func rotation() async throws {
+        bucket.add(Self.names[0], of: nil, pictures: [old])
+        for name in Self.names.dropFirst() { bucket.add(name, of: history, pictures: [new]) }
+        #expect(try await rotate(after: Self.names[3], Retention(count: 4)) == Self.names)
+        #expect(try await rotate(after: Self.names[3], Retention(count: 3)) == Array(Self.names[1...]))
+        let aged = Retention(count: 7, oldest: Self.times[3] + .days(9))
+        #expect(try await rotate(after: Self.names[3], aged) == [Self.names[3]], "the last sound one stays")
+        #expect(bucket.files.withLock { $0.count } == 3)
+        #expect(try await rotate(after: nil, aged, isSuperseded: true).isEmpty && bucket.files.withLock { $0.isEmpty })
+    }
+
+    @Test("Without a new backup, none goes unless a newer one can be read completely")
+    func noSoundBackup() async throws {
+        for name in Self.names { bucket.add(name, of: history) }
+        #expect(try await rotate(after: nil, Retention(count: 2, oldest: .distantFuture)) == Self.names)
+    }
+
+    @Test("A damaged backup does not count among those that are kept")
+    func damagedBackup() async throws {
+        for name in Self.names { bucket.add(name, of: history, parts: name == Self.names[2] ? 2 : 1) }
+        #expect(try await rotate(after: Self.names[3], Retention(count: 2)) == Array(Self.names[1...]))
+    }
+
+    @Test("Locked files do not keep other old files, and a locked backup keeps its pictures")
+    func locked() async throws {
+        bucket.add(Self.names[0], of: history, pictures: Set((10..<30).map { BlobID(of: [$0]) } + [new]))
+        bucket.add(Self.names[1], of: history, pictures: [old])
+        bucket.add(Self.names[2], of: history)
+        bucket.locked.withLock { $0 = [Self.names[1], "pictures/\("\(new)".prefix(2))/\(new)"] }
+        await #expect(throws: CLIError.self) { try await rotate(after: Self.names[2], Retention(count: 1)) }
+        #expect(try await place.backups().map(\.name) == Array(Self.names[1...2]))
+        #expect(Set(try await place.pictures().keys) == [old, new])
     }
 
     @Test("A new backup stays, even if a wrong clock once dated others later")
     func wrongClock() async throws {
-        let later = Dictionary(uniqueKeysWithValues: Self.names.suffix(2).map { ($0, Set<BlobID>()) })
-        let place = PlaceInMemory(.init(backups: later, pictures: []))
-        _ = try await place.add("", needing: place.needed, as: Self.names[0], .init(kept: 2)) { _ in nil }
-        #expect(place.names == [Self.names[0], Self.names[2]])
+        for name in Self.names.prefix(3) { bucket.add(name, of: history) }
+        #expect(try await rotate(after: Self.names[0], Retention(count: 2)) == [Self.names[0], Self.names[2]])
     }
 
-    @Test("A cluster deletes its own old backups, and not those of another cluster at the same destination")
-    func twoClusters() async throws {
-        let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
-        let place = PlaceInMemory(
-            .init(backups: earlier, pictures: []), makers: [Self.names[0]: ClusterID(2)])
-        _ = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 1)) { _ in nil }
-        #expect(place.names == [Self.names[0], Self.names[2]])
+    @Test("A site deletes no backup of another site at the same destination, also if that had the same plan")
+    func twoSites() async throws {
+        bucket.add(Self.names[0], of: nil, cluster: 2)
+        bucket.add(Self.names[1], of: SiteHistory(of: history.cluster, settings: [Founding.fields(at: Self.times[0])]))
+        for name in Self.names[2...] { bucket.add(name, of: history) }
+        let left = try await rotate(after: Self.names[3], Retention(count: 1, oldest: .distantFuture))
+        #expect(left == [Self.names[0], Self.names[1], Self.names[3]])
     }
 
-    @Test("Backups from before a restore rotate, but not those that the former cluster has made since")
+    @Test("Backups from before a restore rotate, and those that the former cluster has made since go only by age")
     func earlierHistory() async throws {
-        let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
-        let place = PlaceInMemory(
-            .init(backups: earlier, pictures: []), makers: earlier.mapValues { _ in ClusterID(2) })
-        let began = try #require(SavedBackup.time(ofName: Self.names[0])) + .hours(1)
-        let rotation = BackupRotation(kept: 1, began: began, formerClusters: ["\(ClusterID(2))"])
-        _ = try await place.add("", needing: [], as: Self.names[2], rotation) { _ in nil }
-        #expect(place.names == Array(Self.names.suffix(2)))
+        let origin = SiteOrigin(cluster: history.site, restored: Self.times[0] + .hours(1))
+        let later = SiteHistory(of: "\(ClusterID(2))", settings: [origin.fields])
+        for name in Self.names.prefix(2) { bucket.add(name, of: history) }
+        bucket.add(Self.names[2], of: later, cluster: 2)
+        #expect(try await rotate(after: Self.names[2], Retention(count: 1), in: later) == Array(Self.names[1...2]))
+        let aged = Retention(count: 1, oldest: Self.times[2])
+        #expect(try await rotate(after: Self.names[2], aged, in: later) == [Self.names[2]])
     }
 
     @Test("Extra backups replace only each other, and go with the nightly ones of their time")
     func extra() async throws {
-        let place = PlaceInMemory(.init(backups: [Self.names[0]: []], pictures: []))
-        let night = try #require(SavedBackup.time(ofName: Self.names[0]))
-        let extras = (1...3).map { SavedBackup.name(at: night + .hours($0), isExtra: true) }
-        for name in extras { _ = try await place.add("", needing: [], as: name, .init(kept: nil)) { _ in nil } }
-        _ = try await place.add("", needing: [], as: Self.names[1], .init(kept: 2)) { _ in nil }
-        #expect(place.names == [Self.names[0], extras[2], Self.names[1]])
-        _ = try await place.add("", needing: [], as: Self.names[2], .init(kept: 2)) { _ in nil }
-        #expect(place.names == Array(Self.names.suffix(2)))
+        let extras = (1...3).map { SavedBackup.name(at: Self.times[0] + .hours($0), isExtra: true) }
+        for name in [Self.names[0]] + extras + [Self.names[1]] {
+            bucket.add(name, of: history)
+            try await rotate(after: name, Retention(count: 2))
+        }
+        #expect(try await place.backups().map(\.name) == [Self.names[0], extras[2], Self.names[1]])
+        bucket.add(Self.names[2], of: history)
+        #expect(try await rotate(after: Self.names[2], Retention(count: 2)) == Array(Self.names[1...2]))
     }
 
     @Test("Cleaning up keeps the pictures of a backup that another server makes at the same time")
     func twoServers() async throws {
-        let place = PlaceInMemory(.init(backups: [Self.names[0]: []], pictures: [old])) { [new] state in
-            state.backups[Self.names[1]] = [new]
-            state.pictures.insert(new)
-        }
+        bucket.add(Self.names[0], of: history)
+        _ = try await place.save([old]) { _ in [1] }
+        bucket.meanwhile.withLock { [self] in $0 = { bucket.add(Self.names[1], of: history, pictures: [new]) } }
         #expect(try await place.deleteUnusedPictures().deleted == 1)
-        #expect(try await place.pictures() == [new])
+        #expect(Array(try await place.pictures().keys) == [new])
+    }
+
+    @Test("Rotation deletes the parts of an old unfinished backup, but not of one that may still be in progress")
+    func unfinished() async throws {
+        for name in [Self.names[0], Self.names[3]] { try await bucket.save([1], as: name + ".0001") }
+        bucket.add(Self.names[2], of: history)
+        #expect(try await rotate(after: Self.names[2], Retention(count: 2)) == [Self.names[2]])
+        #expect(bucket.files.withLock { $0.keys.filter { $0.hasSuffix(".0001") } } == [Self.names[3] + ".0001"])
+    }
+
+    @Test("No bad bit in an index passes for another history or picture")
+    func damagedIndex() {
+        let index = BackupIndex(parts: 1, byteCount: 9, history: history, pictures: [old])
+        #expect(BackupIndex(index.bytes) == index)
+        for bit in 0..<8 * index.bytes.count {
+            var bytes = index.bytes
+            bytes[bit / 8] ^= 1 << (bit % 8)
+            #expect([nil, history].contains(BackupIndex.history(in: bytes)) && BackupIndex(bytes) == nil)
+        }
+    }
+
+    @Test("A backup that cannot be read now stops the copy of the log with an error")
+    func unreadable() async throws {
+        bucket.add(Self.names[0], of: history)
+        bucket.isUnreadable.withLock { $0 = true }
+        let copier = LogCopier(to: place, from: LogInMemory())
+        await #expect(throws: CLIError.self) { try await copier.copy(history, backups: [], turn: 0) }
+        bucket.isUnreadable.withLock { $0 = false }
+        #expect(try await copier.copy(history, backups: [], turn: 0) == .current)
     }
 
     @Test("No picture is deleted while a backup is so damaged that nothing in it can be read")
     func damaged() async throws {
         let directory = try TemporaryDirectory()
-        let folder = BackupFolder(path: directory.path)
-        try await folder.save([1], as: old)
+        let folder = BackupPlace(folder: directory.path)
+        _ = try await folder.save([old]) { _ in [1] }
+        _ = try directory.write("", to: BackupPlace.latestState(of: ClusterID(1)))
         let backup = try directory.write("", to: Self.names[0])
         let careful = try await folder.deleteUnusedPictures()
         #expect(careful.deleted == 0 && Array(careful.damaged.keys) == [Self.names[0]])
         try FileManager.default.removeItem(atPath: backup)
         #expect(try await folder.deleteUnusedPictures().deleted == 1)
-    }
-
-    @Test("A later backup deletes an old unfinished one, but not one that may still be in progress")
-    func unfinished() async throws {
-        let directory = try TemporaryDirectory()
-        let files = try Self.names.prefix(2).map { try directory.write("half", to: $0 + ".tmp") }
-        let next = "starling-2026-12-22-120000.snapshot"
-        await #expect(throws: CLIError.self) {
-            try await BackupFolder(path: directory.path).save(directory.path + "/none", as: next)
-        }
-        #expect(files.map { FileManager.default.fileExists(atPath: $0) } == [false, true])
-    }
-
-    @Test("Each cluster has its own latest state, so that a trial restore does not spoil the next one")
-    func latestStates() async throws {
-        let directory = try TemporaryDirectory()
-        let folder = BackupFolder(path: directory.path)
-        for cluster: UInt8 in [1, 2] {
-            let name = BackupFolder.latestState(of: ClusterID(UInt64(cluster)))
-            try Data([cluster]).write(to: URL(fileURLWithPath: directory.path + "/" + name))
-        }
-        #expect(try await folder.latestState(of: ClusterID(1)) == [1])
-        #expect(try await folder.latestState(of: ClusterID(3)) == nil)
-        #expect(try await folder.backups().isEmpty)
     }
 
     @Test("Restored data takes the place of the server's own, which is kept, and leaves backups and other files alone")
@@ -227,23 +218,12 @@ struct BackupPlaceTests {
         #expect(try !staged.finish())
     }
 
-    @Test("A damaged backup does not count among those that are kept")
-    func rotation() async throws {
-        let earlier = Dictionary(uniqueKeysWithValues: Self.names.prefix(2).map { ($0, Set<BlobID>()) })
-        let place = PlaceInMemory(.init(backups: earlier, pictures: [], damaged: [Self.names[1]]))
-        _ = try await place.add("", needing: place.needed, as: Self.names[2], .init(kept: 2)) { _ in nil }
-        #expect(place.names == Self.names)
-        let next = "starling-2026-12-24-030000.snapshot"
-        _ = try await place.add("", needing: place.needed, as: next, .init(kept: 2)) { _ in nil }
-        #expect(place.names == [Self.names[2], next])
-    }
-
     @Test(
         "No picture is deleted beside a file that is compressed or cannot be examined", arguments: [nil, "may", "gone"])
     func unknownFile(link: String?) async throws {
         let directory = try TemporaryDirectory()
-        let (folder, file) = (BackupFolder(path: directory.path), directory.path + "/may")
-        try await folder.save([1], as: old)
+        let (folder, file) = (BackupPlace(folder: directory.path), directory.path + "/may")
+        _ = try await folder.save([old]) { _ in [1] }
         _ = try directory.write("0123456789abcdef", to: "may.snapshot.sha256")
         if let link {
             try FileManager.default.createSymbolicLink(atPath: file, withDestinationPath: link)
@@ -274,8 +254,8 @@ struct BackupPlaceTests {
         for (older, newer) in zip(ascending, ascending.dropFirst()) {
             #expect(LatestStateStamp(older) < LatestStateStamp(newer))
         }
-        let loop = directory.path + "/" + BackupFolder.latestState(of: ClusterID(2))
+        let loop = directory.path + "/" + BackupPlace.latestState(of: ClusterID(2))
         try FileManager.default.createSymbolicLink(atPath: loop, withDestinationPath: loop)
-        await #expect(throws: CLIError.self) { _ = try await folder.latestState(of: ClusterID(2)) }
+        await #expect(throws: CLIError.self) { _ = try await folder.content(of: UserDirectories.name(loop), upTo: nil) }
     }
 }

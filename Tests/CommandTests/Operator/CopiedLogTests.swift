@@ -6,11 +6,12 @@ import Raft
 import Synchronization
 import Testing
 import TupleSpace
+import Waiting
 @testable import WriteAheadLog
 @testable import starling
 
 /// The log of a cluster, whose entries each write one tuple.
-private final class LogInMemory: LogSource {
+final class LogInMemory: LogSource {
     struct State {
         var entries: [Entry] = []
         /// The number of entries that a snapshot has replaced.
@@ -37,11 +38,11 @@ private final class LogInMemory: LogSource {
         }
     }
 
-    func entries(after index: LogIndex, maximumBytes: Int) async throws -> (entries: [Entry]?, last: LogIndex) {
+    func entries(after index: LogIndex, maximumBytes: Int) async throws -> LogSource.Applied {
         state.withLock { state in
             (
                 index.rawValue < state.compacted ? nil : state.entries.filter { $0.index > index },
-                .zero + state.entries.count
+                .zero + state.entries.count, UInt64(state.entries.count)
             )
         }
     }
@@ -58,9 +59,9 @@ struct CopiedLogTests {
         let directory: TemporaryDirectory
         let source = LogInMemory()
         var history = SiteHistory(of: "\(ClusterID(1))")
-        var last = Backup(file: "", machine: "atlas")
-        var limits = LogCopier.Limits(standby: .seconds(-9))
-        var folder: BackupFolder { BackupFolder(path: directory.path) }
+        var last = ""
+        var limits = LogCopier.Limits(standby: .seconds(-9), checkPause: .zero)
+        var folder: BackupPlace { BackupPlace(folder: directory.path) }
 
         init() throws { directory = try TemporaryDirectory() }
 
@@ -70,16 +71,16 @@ struct CopiedLogTests {
             source.append()
             let header = FileHeader(
                 magic: .snapshot, cluster: cluster, node: NodeID(1), fields: (UInt64(source.all.count), 1, 0, 0))
-            last.file = "\(directory.path)/\(SavedBackup.name(at: source.now))"
-            try Data(header.encoded()).write(to: URL(fileURLWithPath: last.file))
-            return last.file
+            last = "\(directory.path)/\(SavedBackup.name(at: source.now))"
+            try Data(header.encoded()).write(to: URL(fileURLWithPath: last))
+            return last
         }
 
         func copier() -> LogCopier { LogCopier(to: folder, from: source, limits: limits) }
 
         @discardableResult
         func copy(_ copier: LogCopier, turn: Int = 0) async throws -> LogCopyState {
-            try await copier.copy(history, last: last, turn: turn)
+            try await copier.copy(history, backups: [last], turn: turn)
         }
 
         func log() async throws -> CopiedLog { CopiedLog(history, try await folder.logFiles(of: history, from: .zero)) }
@@ -88,8 +89,9 @@ struct CopiedLogTests {
         func entries(after index: UInt64) async throws -> [Entry] {
             var found: [Entry] = []
             for file in try await log().chain(after: LogIndex(index)) {
-                let entries = try await folder.content(of: file).flatMap { LogPiece.entries(in: $0, of: file) }
-                found += (entries ?? []).filter { $0.index > found.last?.index ?? LogIndex(index) }
+                found += try await folder.pieces([file])[0].entries.filter {
+                    $0.index > found.last?.index ?? LogIndex(index)
+                }
             }
             return found
         }
@@ -100,20 +102,24 @@ struct CopiedLogTests {
         let site = try Site()
         for _ in 0..<3 { site.source.append() }
         let entries = site.source.all
-        let (file, bytes) = LogPiece(history: site.history, first: LogIndex(1), entries: entries, time: site.source.now)
-            .encoded()
-        #expect(LogFile(name: file.name) == file && LogPiece.entries(in: bytes, of: file) == entries)
+        var piece = LogPiece(history: site.history, first: LogIndex(1), entries: entries, time: site.source.now)
+        let plain = piece.encoded()
+        #expect(LogPiece.read(plain.bytes, of: plain.file) == .init(entries: entries, isSound: true))
+        piece.digest = 7
+        let (file, bytes) = piece.encoded()
+        #expect(LogFile(name: file.name) == file && bytes.starts(with: plain.bytes))
+        #expect(LogPiece.read(bytes, of: file) == .init(entries: entries, digest: 7, isSound: true))
         var counts: Set<Int> = []
         for offset in bytes.indices {
             var flipped = bytes
             flipped[offset] ^= 1 << (offset % 8)
             for damaged in [flipped, Array(bytes[..<offset])] {
-                let read = LogPiece.entries(in: damaged, of: file) ?? []
-                #expect(entries.starts(with: read))
-                counts.insert(read.count)
+                let read = LogPiece.read(damaged, of: file)
+                #expect(entries.starts(with: read.entries) && !read.isSound && read.digest == nil)
+                counts.insert(read.entries.count)
             }
         }
-        #expect(counts == [0, 1, 2])
+        #expect(counts == [0, 1, 2, 3])
         for other in [
             file.name + ".tmp", "notes.txt", "a-b-0-1-2-3-4.log", file.name.replacing(".log", with: ".media"),
         ] {
@@ -121,7 +127,7 @@ struct CopiedLogTests {
         }
     }
 
-    @Test("Nothing is copied without a backup of this cluster, and small pieces are merged once")
+    @Test("Nothing is copied without a backup of this cluster, and small pieces go a day after their merge")
     func merging() async throws {
         let site = try Site()
         site.limits.piecesPerMerge = 4
@@ -133,7 +139,11 @@ struct CopiedLogTests {
             site.source.append()
             #expect(try await site.copy(copier) == .current)
         }
-        #expect(try await site.log().pieces.map(\.last.rawValue) == [6, 10, 11])
+        #expect(try await site.log().pieces.count == 9)
+        site.source.state.withLock { ($0.now, $0.hasLeader) = ($0.now + .hours(25), false) }
+        try await site.copy(site.copier())
+        try await eventually("they are deleted") { try await site.log().pieces.map(\.last.rawValue) == [6, 10, 11] }
+        #expect(try await site.folder.pieces(site.log().pieces).map(\.digest) == [6, 10, 11])
         #expect(try await site.entries(after: 2) == Array(site.source.all[2...]))
     }
 
@@ -202,11 +212,65 @@ struct CopiedLogTests {
         try FileManager.default.removeItem(atPath: backups[0])
         let other = LogFile(
             SiteHistory(of: "\(ClusterID(2))"), last: LogIndex(1), .media(BlobID(of: [1])), byteCount: 1)
-        try await site.folder.save([1], as: other)
-        let lagging = LogCopier(to: site.folder, from: LogInMemory())
-        #expect(try await site.copy(lagging) == .withoutBackup)
-        #expect(try await site.log().pieces.map(\.last.rawValue) == [4, 6])
+        try await site.folder.files.save([1], as: other.path)
+        let behind = LogInMemory()
+        behind.state.withLock { $0.hasLeader = false }
+        #expect(try await site.copy(LogCopier(to: site.folder, from: behind)) == .undecided)
+        #expect(try await site.log().pieces.count == 3)
+        try await site.copy(site.copier())
+        try await eventually("the oldest is deleted") { try await site.log().pieces.map(\.last.rawValue) == [4, 6] }
         #expect(try await site.folder.content(of: other) == [1], "it is of another site")
+    }
+
+    @Test(
+        "A server that was put back writes nothing to a copy that is ahead of it or different, also if it kept its memory",
+        arguments: [0, 3, 5], [false, true])
+    func rollback(laterEntries: Int, keepsMemory: Bool) async throws {
+        let site = try Site()
+        try site.backUp()
+        site.source.append()
+        let image = site.copier()
+        try await site.copy(image)
+        for _ in 0..<3 { site.source.append() }
+        try await site.copy(site.copier())
+        let files = try await site.log().files
+        site.source.state.withLock { $0.entries.removeLast(3) }
+        // A server that has nothing to copy does not look.
+        for _ in 0..<max(laterEntries, keepsMemory ? 1 : 0) { site.source.append() }
+        let state = try await site.copy(keepsMemory ? image : site.copier())
+        guard case .diverged(let reason) = state else { throw CLIError(.failed, "\(state)") }
+        #expect(reason.contains(laterEntries == 0 ? "reaches log index 5" : "another entry at log index 5"))
+        #expect(try await site.log().files == files)
+    }
+
+    @Test(
+        "Of two histories that went on at once, the one with the last post is offered first",
+        arguments: [("", false), ("site", false), ("copy", true), ("copy site", false), ("site copy", true)])
+    func rivals(writers: String, isCopyFirst: Bool) async throws {
+        let site = try Site()
+        try site.backUp()
+        let origin = SiteOrigin(cluster: site.history.site, restored: site.source.now + .seconds(1))
+        let (first, copy) = (site.history, SiteHistory(of: site.history.cluster, settings: [origin.fields]))
+        let name = UserDirectories.name(try site.backUp())
+        let index = BackupIndex(parts: 1, byteCount: 1, history: copy, pictures: [])
+        try await site.folder.files.save(index.bytes, as: name + ".index")
+        try await site.folder.folder?.make("copied-log")
+        var ends = [first: LogIndex(1), copy: LogIndex(2)]
+        // The copy runs longer, and both write settings by themselves.
+        let steps = writers.split(separator: " ").map { ($0 == "site" ? first : copy, BlogSpaces.posts) }
+        for (history, space) in steps + [(first, BlogSpaces.settings), (copy, BlogSpaces.settings)] {
+            site.source.append(to: space)
+            var entry = try #require(site.source.all.last)
+            entry.index = try #require(ends[history]).next
+            ends[history] = entry.index
+            let piece = LogPiece(history: history, first: entry.index, entries: [entry], time: site.source.now)
+                .encoded()
+            try await site.folder.files.save(piece.bytes, as: piece.file.path)
+        }
+        let choice = HistoryChoice(place: site.folder, catalog: try await BackupCatalog(of: site.folder))
+        let offers = try await choice.offers().map(\.history)
+        #expect(offers == (isCopyFirst ? [copy, first] : [first, copy]))
+        #expect(try await choice.hasRival(offers[0]) == (steps.count == 2))
     }
 
     @Test("A new site with the plan of an earlier one continues neither its backup nor its log")

@@ -28,20 +28,13 @@ import Waiting
         }
     }
 
-    /// Lets the server `a` make a first backup, which is due at once.
+    /// The first backups are due as soon as there is an account.
     private func startWithBackup(_ cluster: TestCluster, folders: [String: String]) async throws {
-        // A server gets its folder only with a restart. Otherwise `a` could begin a backup before its restart, and leave its claim behind for ten
-        // minutes; or another server could make the backup while `a` is down.
-        for name in cluster.names { try cluster.start(name) }
+        for name in cluster.names { try cluster.start(name, ["--backups", folders[name] ?? ""]) }
         for name in cluster.names { try await cluster.waitUntilReady(name) }
         try await makeAccount(cluster)
-        // A server first looks some seconds after its start, and then only after a minute.
-        for name in cluster.names {
-            _ = try await cluster.stop(name)
-            try cluster.start(name, ["--backups", folders[name] ?? ""])
-            try await cluster.waitUntilReady(name)
-            try await waitForMetric(isSet: true, at: name, cluster)
-        }
+        try await cluster.waitUntil("a", says: "has succeeded")
+        try await waitForMetric(isSet: true, cluster)
     }
 
     @Test("A server replaces a backup whose folder was emptied, and one in a folder that it no longer uses")
@@ -51,8 +44,8 @@ import Waiting
         try await startWithBackup(cluster, folders: ["a": "safe"])
         try remove("safe", cluster)
         try await cluster.waitUntil("a", says: "is gone")
+        try await eventually("there is a new backup") { backups(in: "safe", cluster).count == 1 }
         try await waitForMetric(isSet: true, cluster)
-        #expect(backups(in: "safe", cluster).count == 1)
         #expect(try await cluster.stop("a") == 0)
         try cluster.start("a", ["--backups", "other"])
         try await cluster.waitUntil("a", says: "the backup other/")
@@ -72,41 +65,9 @@ import Waiting
         try await cluster.waitUntilReady("a")
         #expect(try await cluster.run(["admin", "policy", "set", "settings", "{}"]).code == 0)
         try await eventually("the record names the new folder") {
-            try await cluster.run(["tuple", "read", "settings", #"["backup",null]"#]).output.contains("moved/\(name)")
+            try await cluster.run(["tuple", "read", "settings", #"["backup place","a",null]"#]).output.contains("moved")
         }
-        #expect(!cluster.log("a").contains("is gone"))
-    }
-
-    /// The id of the server that looks after the last backup.
-    private func backupKeeper(_ cluster: TestCluster) async throws -> String {
-        let opened = try await cluster.run(["admin", "policy", "set", "settings", "{}"], at: ["b", "c"])
-        try #require(opened.code == 0, "\(opened.errors)")
-        let record = try await cluster.run(
-            ["tuple", "read", "settings", #"["backup",null]"#, "--json"], at: ["b", "c"])
-        return String(
-            try #require(record.output.firstMatch(of: #/"member": ?"([^"]+)"/#)?.1, "\(record.output) \(record.errors)")
-        )
-    }
-
-    @Test("The backup of a removed server is replaced, unless the others share its folder", arguments: [false, true])
-    func removedServer(isShared: Bool) async throws {
-        let cluster = try await TestCluster(servers: 3)
-        defer { cluster.end() }
-        let folder = isShared ? "safe-a" : "safe-b"
-        try await startWithBackup(cluster, folders: ["a": "safe-a", "b": folder, "c": isShared ? folder : "safe-c"])
-        let first = backups(in: "safe-a", cluster)
-        let keeperAtFirst = try await backupKeeper(cluster)
-        cluster.kill("a")
-        let removed = try await cluster.run(["cluster", "remove", "a"], at: ["b", "c"]) { $0.code == 0 }
-        try #require(removed.code == 0, "\(removed.errors)")
-        if isShared {
-            // Another server must find the backup and keep it. Then it must notice its loss.
-            try await eventually("another server keeps the backup") { try await backupKeeper(cluster) != keeperAtFirst }
-            #expect(!(cluster.log("b") + cluster.log("c")).contains("is gone"))
-            for name in first { try remove("safe-a/\(name)", cluster) }
-        }
-        try await eventually("there is a new backup") { (cluster.log("b") + cluster.log("c")).contains("is complete") }
-        try await waitForMetric(isSet: true, at: "c", cluster)
+        #expect(!cluster.log("a").contains("is gone") && backups(in: "moved", cluster) == [name])
     }
 
     @Test("A backup that was saved by hand counts until it is deleted, and not at all in a restored site without it")

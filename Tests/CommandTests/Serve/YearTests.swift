@@ -37,9 +37,9 @@ import Waiting
         site.address = "http://new.example"
         for day in [112, 140, 168] { try await site.skip(to: day) }
         try await site.expectRedirection(of: post)
-        // Every stay since the upgrade has left one.
+        // Those of earlier stays were over a week old.
+        try await eventually("one backup is left") { site.backups.count == 1 }
         let firstBackups = site.backups
-        #expect(firstBackups.count == Self.days.count { (28...168).contains($0) }, "\(firstBackups)")
 
         feed = try await site.feed()
         try await site.suspend("bob")
@@ -62,8 +62,8 @@ import Waiting
         }
         try await site.expectPicture(picture)
         try await site.expectRedirection(of: post)
-        // The last seven are kept, so those from before the restore have gone, too.
-        #expect(site.backups.count == 7 && Set(site.backups).isDisjoint(with: firstBackups), "\(site.backups)")
+        try await eventually("the backups from before the restore have gone, too") { site.backups.count == 1 }
+        #expect(site.backups != firstBackups)
         for backup in site.backups { try await site.run(["operator", "snapshot", "inspect", "backups/\(backup)"]) }
     }
 }

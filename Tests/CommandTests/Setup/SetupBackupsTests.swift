@@ -97,7 +97,7 @@ import Testing
             let mode = try FileManager.default.attributesOfItem(atPath: KeptBackupPlace(paths: paths).path)
             #expect(mode[.posixPermissions] as? Int == 0o600)
             #expect(
-                BackupPlace(try setUp())?.values == [
+                PlaceChoice(try setUp())?.values == [
                     .backupStore: Self.bucket, .objectStoreRegion: "eu", setting: value,
                 ])
         }
@@ -155,7 +155,7 @@ import Testing
     @Test("A machine that joins names its own place, and does not get the first machine's folder")
     func joining() throws {
         let command = try SetupCommand.parse(["--join", "invitation", "--backups", "/mnt/own"])
-        #expect(try BackupSetup(command, former: [:], paths: paths).newPlace == BackupPlace(folder: "/mnt/own"))
+        #expect(try BackupSetup(command, former: [:], paths: paths).newPlace == PlaceChoice(folder: "/mnt/own"))
         #expect(try draft(["--backups", "/mnt/own"]).plan.flags.isEmpty)
     }
 }

@@ -43,8 +43,11 @@ struct ProblemFinderTests {
         case .clock: status["c"].clock = ClockDeviation(aheadMilliseconds: 90_000)
         case .diskSlow: status.slowDisks = ["b", "c"]
         case .logBlocked: status["c"].report?.isLogBlocked = true
-        case .backupFailed: status.site?.backupError = "secret"
-        case .backupOld: status.site?.missingBackup = .old(days: 3)
+        case .backupFailed: status.site?.backups.backupError = "secret"
+        case .backupTrial: status.site?.backups.trialError = "secret"
+        case .backupSameDisk: status.site?.backups.isOnSameDisk = true
+        case .rolledBack: status.site?.backups.isRolledBack = true
+        case .backupOld: status.site?.backups.missing = .old(days: 3)
         case .filesScarce: status["c"].missingPictures = 32
         case .serverStarting: status.fail(.indexBuilt, at: "c")
         }

@@ -73,7 +73,11 @@ struct ObjectStorageTests {
         try await files.put("starling-1.0000", [1, 2, 3])
         try await files.put("starling-1.index", [4])
         try await files.put("picture-1", [])
-        #expect(try await files.list("starling-1.") == ["starling-1.0000", "starling-1.index"])
+        #expect(try await files.list("starling-1.").keys.sorted() == ["starling-1.0000", "starling-1.index"])
+        try await files.put("pictures/ab/abcd", [1, 2, 3])
+        #expect(try await files.list("pictures/").keys.sorted() == ["pictures/ab/abcd"])
+        #expect(try await files.get("pictures/ab/abcd") == [1, 2, 3])
+        #expect(try await files.list("pictures").isEmpty)
         // A blob store that knows of no blobs deletes those that it finds.
         let blobs = storage(store.bucket)
         blobs.refer(.all(BlobSet()))

@@ -1,5 +1,4 @@
 import AccountArchives
-import Blobs
 import BlogIndexing
 @testable import BlogOperations
 import ClusterStatus
@@ -11,59 +10,14 @@ import Testing
 import TupleSpace
 import Waiting
 
-/// Backups that are only counted.
-final class CountedBackups: SiteBackups {
-    let (serverName, cluster) = ("a", "c1")
-    /// Whether native clients are refused; nil until the microblog has decided.
-    let refusesClients = Mutex<Bool?>(nil)
-    func setAwaitsRestore(_ awaits: Bool) { refusesClients.withLock { $0 = awaits } }
-    let isNamed: Bool
-    let turn: Int
-    private let count = Mutex(0)
-    private let said = Mutex<[String]>([])
-    let fails = Mutex(false)
-    /// Whether the disk is not mounted.
-    let isGone = Mutex(false)
-    /// Whether the disk hangs.
-    let hangs = Mutex(false)
-    let logState = Mutex(LogCopyState.current)
-    var made: Int { count.withLock { $0 } }
-    var warnings: [String] { said.withLock { $0 } }
-    var place: String { "/backups" }
-
-    init(isNamed: Bool = true, turn: Int = 0) { (self.isNamed, self.turn) = (isNamed, turn) }
-
-    struct Full: Error, CustomStringConvertible { var description: String { "the disk is full" } }
-
-    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport {
-        if hangs.withLock({ $0 }) { try await Task.sleep(for: .seconds(3_600)) }
-        guard !fails.withLock({ $0 }) else { throw Full() }
-        count.withLock { $0 += 1 }
-        let name = SavedBackup.name(at: time, isExtra: kept == nil)
-        return BackupReport(.init(name: name, time: time, byteCount: 1), file: "/backups/\(name)", machine: "atlas")
-    }
-
-    func confirm(_ last: Backup) async throws { if isGone.withLock({ $0 }) { throw Full() } }
-    func backups() async throws -> [SavedBackup] {
-        if hangs.withLock({ $0 }) { try await Task.sleep(for: .seconds(3_600)) }
-        return []
-    }
-    func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState {
-        while hangs.withLock({ $0 }) { try await Task.sleep(for: .milliseconds(10)) }
-        guard !fails.withLock({ $0 }) else { throw Full() }
-        return logState.withLock { $0 }
-    }
-    func restore(_ name: String, to goal: RestoreGoal) async throws {}
-    func restart() {}
-    func warn(_ sentence: String) { said.withLock { $0.append(sentence) } }
-    func open(_ name: String) async throws -> any OpenBlob { BytesInMemory([]) }
-    func pictures(neededBy name: String) async throws -> Set<BlobID> { [] }
-    func picture(_ id: BlobID) async throws -> [UInt8]? { nil }
-}
-
 @Suite("Nightly backups")
 struct BackupTests {
     private static let day: TimeSpan = 86_400_000
+
+    /// One o'clock in the afternoon, a week ago. No other night begins within the next hours, and no backup is dated ahead.
+    private func afternoon(_ blog: Microblog) -> WallTime {
+        BackupSchedule.night(before: blog.clock.now - .days(7)) + .hours(10)
+    }
 
     @Test("The names of backups tell their time")
     func names() {
@@ -86,114 +40,193 @@ struct BackupTests {
         ] { #expect(BackupPlan.lastNight(before: now, secondsEast: east) == night, "\(now) \(east)") }
     }
 
-    @Test("There is one backup a night, another try after a failure, and a warning if the last good one is old")
+    @Test(
+        "Each night has one backup, its trial and then the rotation; a failure is told, and tried again after an hour")
     func nightly() async throws {
-        let store = CountedBackups()
-        try await TestMicroblog.use {
-            $0.backups = store
-        } _: { test in
-            let blog = test.microblog
-            // At one o'clock in the afternoon, so that no other night begins within the next hours.
-            let night = BackupPlan.lastNight(
-                before: blog.clock.now, secondsEast: BackupPlan.secondsEast(at: blog.clock.now))
-            let now = night + 36_000_000
-            store.fails.withLock { $0 = true }
-            await blog.backups.look(now)
-            #expect(store.made == 0)
-            let problem = try await blog.site.backupProblem()
-            #expect(problem?.text == "the disk is full")
-            store.fails.withLock { $0 = false }
-            // It does not try again at once.
-            await blog.backups.look(now + 60_000)
-            #expect(store.made == 0)
-            await blog.backups.look(now + 3_600_000)
-            #expect(store.made == 1)
-            let (none, last) = (try await blog.site.backupProblem(), try await blog.site.lastBackup())
-            #expect(none == nil && last?.machine == "atlas")
-            await blog.backups.look(now + 3_660_000)
-            #expect(store.made == 1)
-            store.fails.withLock { $0 = true }
-            for day: UInt64 in 1...4 {
-                await blog.backups.look(now + .days(day))
-            }
-            let made = try #require(last?.time)
-            #expect(try await blog.backups.missingBackup(at: made + .days(1)) == nil)
-            #expect(try await blog.backups.missingBackup(at: made + .days(2)) == .old(days: 2))
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            server.store.change { $0.fails = true }
+            try await server.look(now)
+            #expect(try await server.health.facts.backupError == "server a, /backups: the disk is full")
+            #expect(server.store.steps == ["rotate"], "old files may be what fills the disk")
+            server.store.change { ($0.fails, $0.steps) = (false, []) }
+            for minutes: UInt64 in [1, 59, 60, 61, 600] { try await server.look(now + .minutes(minutes)) }
+            #expect(server.store.steps == ["make", "try", "rotate"])
+            let health = try await server.health
+            #expect(health.facts.backupError == nil && health.last?.time == now + .hours(1) && health.tried != nil)
+            #expect(try await server.service.health(at: now + .days(2)).facts.missing == nil)
+            #expect(try await server.service.health(at: now + .days(3)).facts.missing == .old(days: 2))
+            try await server.look(now + .days(1))
+            let retention = try #require(server.store.state.withLock { $0.retention })
+            #expect(server.store.made == 2 && retention.count == 7)
+            #expect(test.microblog.clock.now.since(retention.oldest).wholeDays == 7)
+        }
+    }
+
+    @Test("Each server makes the backup that its own place lacks, and one's success hides no other's failure")
+    func ownPlaces() async throws {
+        try await TestMicroblog.use { test in
+            let (a, b) = (BackupServer(test.microblog), BackupServer(test.microblog, CountedBackups("b", turn: 1)))
+            let night = BackupSchedule.night(before: afternoon(test.microblog))
+            b.store.change { $0.trialFails = true }
+            for server in [b, a] { try await server.look(night + .minutes(1)) }
+            #expect(a.store.made == 1 && b.store.made == 0)
+            for server in [b, a] { try await server.look(night + .minutes(10)) }
+            try await a.look(night + .days(1))
+            #expect(a.store.made == 2 && b.store.made == 1)
+            #expect(try await a.health.facts.trialError == "server b, /backups: the disk is full")
+            a.store.change { $0.members["b"] = "3" }
+            #expect(try await a.health.facts.trialError == nil, "a new server has taken the name")
+        }
+    }
+
+    @Test("A backup of another server in a shared place counts, and ends this server's failure")
+    func sharedPlace() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            server.store.change { $0.trialFails = true }
+            try await server.look(now)
+            let next = now + .days(1)
+            server.store.change { $0.backups.append(.init(name: SavedBackup.name(at: next), time: next, byteCount: 1)) }
+            try await server.look(next + .minutes(1))
+            #expect(try await server.health.facts.trialError == nil && server.store.made == 1)
+        }
+    }
+
+    @Test("A server makes no backup in a bucket while another one does")
+    func claim() async throws {
+        try await TestMicroblog.use { test in
+            let servers = ["a", "b"].map { BackupServer(test.microblog, CountedBackups($0, isBucket: true)) }
+            let now = afternoon(test.microblog)
+            servers[0].store.change { $0.trialHangs = true }
+            let first = Task { try await servers[0].look(now) }
+            try await eventually("the first has begun") { servers[0].store.steps.contains("try") }
+            try await servers[1].look(now)
+            #expect(servers[1].store.made == 0)
+            servers[0].store.change { $0.trialHangs = false }
+            try await first.value
+            try await servers[1].look(now)
+            #expect(servers[1].store.made == 1)
+        }
+    }
+
+    @Test("A trial that a stop has interrupted is no failure, and is repeated before anything rotates")
+    func interruptedTrial() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            server.store.change { $0.trialHangs = true }
+            let looking = Task { try await server.look(now) }
+            try await eventually("the trial has begun") { server.store.steps.contains("try") }
+            looking.cancel()
+            _ = await looking.result
+            let health = try await server.health
+            #expect(health.facts.trialError == nil && health.tried == nil)
+            server.store.change { $0.trialHangs = false }
+            try await BackupServer(test.microblog, server.store).look(now + .minutes(1))
+            #expect(server.store.steps == ["make", "try", "try", "rotate"])
+        }
+    }
+
+    @Test("A stop during the rotation repeats only that, because the trial's first backup may be gone")
+    func interruptedRotation() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            server.store.change { $0.rotationHangs = true }
+            let looking = Task { try await server.look(now) }
+            try await eventually("the rotation has begun") { server.store.steps.contains("rotate") }
+            looking.cancel()
+            _ = await looking.result
+            server.store.change { $0.rotationHangs = false }
+            try await BackupServer(test.microblog, server.store).look(now + .minutes(1))
+            #expect(server.store.steps == ["make", "try", "rotate", "rotate"])
         }
     }
 
     @Test("Backups in the data directory are made only if an admin wants them, and only admins may say so")
     func plan() async throws {
-        let store = CountedBackups(isNamed: false)
-        try await TestMicroblog.use {
-            $0.backups = store
-        } _: { test in
-            let (blog, now) = (test.microblog, test.microblog.clock.now)
-            await blog.backups.look(now)
-            #expect(store.made == 0)
-            #expect(try await blog.backups.missingBackup(at: now + .days(7)) == nil)
-            #expect(try await blog.backups.missingBackup(at: now + .days(9)) == .neverMade)
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog, CountedBackups(isNamed: false)), test.microblog.clock.now)
+            try await server.look(now)
+            let backups = server.service
+            #expect(try await test.microblog.site.placeRecords().isEmpty && server.store.made == 0)
+            #expect(try await backups.health(at: now + .days(7)).facts.missing == nil)
+            #expect(try await backups.health(at: now + .days(9)).facts.missing == .neverMade)
             let (alice, bob) = (try await test.signIn("alice"), try await test.signIn("bob"))
-            await expectProblem(.notAllowed) { try await blog.backups.set(BackupPlan(isNightly: true), by: bob) }
-            await expectProblem(.invalid) {
-                try await blog.backups.set(BackupPlan(isNightly: true, kept: 0), by: alice)
-            }
-            try await blog.backups.set(BackupPlan(isNightly: true, kept: 3), by: alice)
-            #expect(try await blog.backups.plan() == BackupPlan(isNightly: true, kept: 3))
-            await blog.backups.look(now)
-            #expect(store.made == 1)
+            await expectProblem(.notAllowed) { try await backups.set(BackupPlan(isNightly: true), by: bob) }
+            await expectProblem(.invalid) { try await backups.set(BackupPlan(isNightly: true, kept: 0), by: alice) }
+            try await backups.set(BackupPlan(isNightly: true, kept: 3), by: alice)
+            #expect(try await backups.plan() == BackupPlan(isNightly: true, kept: 3))
+            try await server.look(now)
+            #expect(server.store.made == 1)
+        }
+    }
+
+    @Test("Backups on a single server's own disk are a problem, until an admin accepts that")
+    func sameDisk() async throws {
+        try await TestMicroblog.use { test in
+            let server = BackupServer(test.microblog)
+            server.store.change { $0.isOnDataDisk = true }
+            try await server.look(afternoon(test.microblog))
+            #expect(try await !server.health.facts.isOnSameDisk, "there are two servers")
+            server.store.change { $0.members["b"] = nil }
+            let (alice, bob) = (try await test.signIn("alice"), try await test.signIn("bob"))
+            await expectProblem(.notAllowed) { try await server.service.accept(.sameDisk, by: bob) }
+            #expect(try await server.health.facts.isOnSameDisk)
+            try await server.service.accept(.sameDisk, by: alice)
+            #expect(try await !server.health.facts.isOnSameDisk)
         }
     }
 
     @Test("A new server makes no backup beside those that it may restore, until it has an account")
     func newServer() async throws {
-        let store = CountedBackups()
-        let test = TestMicroblog { $0.backups = store }
+        let test = TestMicroblog()
         let running = Task { await test.microblog.run() }
         defer { running.cancel() }
         try await eventually("the index is there") { test.microblog.index.isServing }
-        await test.microblog.backups.look(test.microblog.clock.now)
-        #expect(store.made == 0)
+        let server = BackupServer(test.microblog)
+        try await server.look(test.microblog.clock.now)
+        #expect(server.store.made == 0)
         _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
-        await test.microblog.backups.look(test.microblog.clock.now)
-        #expect(store.made == 1)
+        try await server.look(test.microblog.clock.now)
+        #expect(server.store.made == 1)
     }
 
     @Test("If the disk of the backups is not mounted, only an admin makes the next one")
-    func gone() async throws {
-        let store = CountedBackups()
-        try await TestMicroblog.use {
-            $0.backups = store
-        } _: { test in
-            let blog = test.microblog
-            try await blog.site.remember(Backup(file: "/backups/x", machine: "atlas"))
-            store.isGone.withLock { $0 = true }
-            await blog.backups.look(blog.clock.now + Self.day)
-            let problem = try await blog.site.backupProblem()
-            #expect(store.made == 0 && problem != nil)
-            try await blog.backups.make()
-            #expect(store.made == 1)
+    func unmounted() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            try await server.look(now)
+            server.store.change { ($0.mountPoint, $0.backups) = ("/", []) }
+            try await server.look(now + Self.day)
+            let health = try await server.health
+            #expect(server.store.made == 1 && health.isLost && health.facts.backupError?.contains("at /mnt") == true)
+            try await server.maker.begin(by: try await test.signIn("alice"))
+            try await eventually("it is made") { !server.maker.isWorking }
+            #expect(try await server.health.facts.backupError == nil && server.store.made == 2)
         }
     }
 
     @Test("A backup that is gone is replaced at once, and less and less often if each new one disappears, too")
     func lost() async throws {
-        let store = CountedBackups()
         try await TestMicroblog.use { test in
-            let (site, now) = (test.microblog.site, test.microblog.clock.now)
-            let service = BackupService(database: test.microblog.database, site: site, store: store)
-            try await service.make()
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
             for second: UInt64 in 0..<120 {
-                if let last = try await site.lastBackup() {
-                    #expect(try await site.correct(last, to: nil))
-                    #expect(try await site.lastBackup() == nil)
-                    #expect(try await site.lostBackup() == last)
-                }
-                await service.replaceLostBackup(now + .seconds(second))
-                if second == 0 { #expect(store.made == 2) }
+                server.store.change { $0.backups = [] }
+                try await server.look(now + .seconds(second))
             }
-            // After 0, 4, 12, 28 and 60 seconds.
-            #expect(store.made == 1 + 5)
+            // After 0, 2, 6, 14, 30 and 62 seconds.
+            #expect(server.store.made == 6 && server.store.warnings.count { $0.contains("is gone") } == 6)
+        }
+    }
+
+    @Test("A folder that the settings no longer name is rotated until it is empty")
+    func formerFolder() async throws {
+        try await TestMicroblog.use { test in
+            let now = afternoon(test.microblog)
+            try await BackupServer(test.microblog).look(now)
+            let moved = BackupServer(test.microblog, CountedBackups(place: "/other"))
+            for minutes: UInt64 in [1, 2, 3, 1_440, 1_441] { try await moved.look(now + .minutes(minutes)) }
+            #expect(moved.store.steps == ["make", "try", "rotate", "rotate /backups", "make", "try", "rotate"])
         }
     }
 
@@ -204,77 +237,21 @@ struct BackupTests {
             try await site.remember(Backup(file: "old", machine: "atlas"))
             let old = try #require(try await site.lastBackup())
             try await site.remember(Backup(file: "new", machine: "atlas"))
-            #expect(try await !site.correct(old, to: nil))
+            #expect(try await !site.noteLoss(of: old))
             #expect(try await site.lastBackup()?.file == "new")
         }
     }
 
-    @Test("The warning about an old backup comes although the disk with the backups hangs")
+    @Test("A disk that hangs fails the night's backup and a download")
     func hungDisk() async throws {
-        let store = CountedBackups()
-        store.hangs.withLock { $0 = true }
-        try await TestMicroblog.use {
-            $0.backups = store
-        } _: { test in
-            let (blog, now) = (test.microblog, test.microblog.clock.now)
-            try await blog.site.remember(Backup(file: "/backups/x", machine: "atlas"))
-            let looking = Task { await blog.backups.look(now + Self.day) }
-            defer { looking.cancel() }
-            try await eventually("a backup has begun") { blog.backups.isWorking }
-            #expect(try await blog.backups.missingBackup(at: now + .days(3) + 60_000) == .old(days: 3))
-        }
-    }
-
-    @Test("A download of a backup reports that the disk does not respond")
-    func hungDownload() async throws {
-        let (store, blog) = (CountedBackups(), TestMicroblog().microblog)
-        let service = BackupService(
-            database: blog.database, site: blog.site, store: store, timeout: .milliseconds(1))
-        store.hangs.withLock { $0 = true }
-        await expectProblem(.outOfOrder) { _ = try await service.archive("x") }
-    }
-
-    @Test("Another server makes the nightly backup minutes after the first one died, or hours after its disk hung")
-    func takeOver() async throws {
-        let (hung, working) = (CountedBackups(), CountedBackups())
-        hung.hangs.withLock { $0 = true }
-        try await TestMicroblog.use {
-            $0.backups = hung
-        } _: { test in
-            var settings = Microblog.Settings()
-            settings.backups = working
-            let other = Microblog(store: ActionCheckingStore(test.store, test.actions), settings: settings)
-            let (first, now) = (test.microblog.backups, test.microblog.clock.now)
-            let looking = Task { await first.look(now + Self.day) }
-            defer { looking.cancel() }
-            try await eventually("a backup has begun") { first.isWorking }
-            await test.store.pass(milliseconds: 300_000)
-            await first.renewClaim(now)
-            await test.store.pass(milliseconds: 300_000)
-            await other.backups.look(now + Self.day)
-            #expect(working.made == 0)
-            // The first server has been at it for more than six hours, and no longer renews its claim.
-            await first.renewClaim(now + Self.day)
-            await test.store.pass(milliseconds: 300_000)
-            await other.backups.look(now + Self.day)
-            #expect(working.made == 1)
-        }
-    }
-
-    @Test("Another server makes the backup only if the first one does not")
-    func turns() async throws {
-        let store = CountedBackups(turn: 1)
-        try await TestMicroblog.use {
-            $0.backups = store
-        } _: { test in
-            let now = test.microblog.clock.now
-            let night = BackupPlan.lastNight(before: now, secondsEast: BackupPlan.secondsEast(at: now)) + Self.day
-            // The last backup is of this moment, so the next night is the first that counts.
-            try await test.microblog.site.remember(Backup(file: "x", machine: "a"))
-            await test.microblog.backups.look(night + 60_000)
-            #expect(store.made == 0)
-            await test.microblog.backups.look(night + 600_000)
-            #expect(store.made == 1)
+        try await TestMicroblog.use { test in
+            let server = BackupServer(test.microblog, timeout: .milliseconds(1))
+            server.store.change { $0.hangs = true }
+            defer { server.store.change { $0.hangs = false } }
+            await expectProblem(.outOfOrder) { try await server.maker.look(test.microblog.clock.now) }
+            let failure = try await server.health.facts.backupError
+            #expect(failure?.contains("does not answer") == true)
+            await expectProblem(.outOfOrder) { _ = try await server.service.archive("x") }
         }
     }
 }

@@ -11,7 +11,8 @@ import TupleSpace
 
 /// One backup with a picture, in memory.
 private final class OneBackup: SiteBackups {
-    let (serverName, cluster) = ("a", "c1")
+    let (serverName, cluster, machine, members) = ("a", "c1", "atlas", ["a": "1"])
+    private let made = Mutex<[SavedBackup]>([])
     func setAwaitsRestore(_ awaits: Bool) {}
     static let name = "starling-2026-12-25-030000.snapshot"
     private let restored = Mutex<[String]>([])
@@ -19,16 +20,29 @@ private final class OneBackup: SiteBackups {
     private let restarts = Mutex(0)
     var restoredNames: [String] { restored.withLock { $0 } }
     var isRestarted: Bool { restarts.withLock { $0 > 0 } }
-    let (isNamed, turn, place) = (false, 0, "/data/backups")
+    let (isNamed, isBucket, turn, place) = (false, false, 0, "/data/backups")
     private let picture = Array("a picture".utf8)
 
     func backups() async throws -> [SavedBackup] {
         [.init(name: Self.name, time: WallTime(milliseconds: 1_798_167_600_000), byteCount: 1_500_000)]
+            + made.withLock { $0 }
     }
-    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport {
-        BackupReport(.init(name: "new", time: time, byteCount: 1), file: "/data/backups/new", machine: "atlas")
+    func survey(_ history: SiteHistory) async throws -> PlaceSurvey {
+        var survey = PlaceSurvey()
+        (survey.backups, survey.isOnDataDisk) = (made.withLock { $0 }, true)
+        return survey
     }
-    func find(_ last: Backup) async throws -> BackupFinding { last.file == "/deleted" ? .gone : .unchanged }
+    func make(_ name: String, in history: SiteHistory, unlessBeyond known: [SavedBackup]?) async throws -> String? {
+        made.withLock { $0.append(.init(name: name, time: SavedBackup.time(ofName: name) ?? .epoch, byteCount: 1)) }
+        return name
+    }
+    func tryRestore(of base: String, until backup: String) async throws {}
+    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String] { [:] }
+    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool { false }
+    func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState {
+        .current
+    }
+    func isGone(_ saved: Backup) async -> Bool { saved.file == "/deleted" }
     func restore(_ name: String, to goal: RestoreGoal) async throws {
         restored.withLock { $0.append(name) }
         goals.withLock { $0.append(goal) }
@@ -89,9 +103,18 @@ struct BackupPageTests {
             #expect(page.contains("on the same disk as everything else"))
             #expect(try await alice.send("\(path)/make", [token]).body.contains("A backup is being made."))
             try await eventually("the page shows it") {
-                try await alice.get(path).body.contains("<code>/data/backups/new</code>")
+                try await alice.get(path).body.contains("<code>/data/backups/starling-")
             }
-            #expect(try await client.get("/metrics").body.contains("starling_last_backup_timestamp_seconds 1"))
+            try await eventually("the page shows its trial") {
+                try await alice.get(path).body.contains("Last successful trial restore")
+            }
+            let metrics = try await client.get("/metrics").body
+            for name in ["backup", "trial_restore"] {
+                #expect(metrics.contains("starling_last_\(name)_timestamp_seconds 1"))
+            }
+            #expect(try await alice.get(path).body.contains("Accept this risk"))
+            #expect(
+                try await !alice.send("\(path)/accept", [("risk", "same-disk"), token]).body.contains("Accept this"))
             let planned = try await alice.send("\(path)/plan", [("nightly", "yes"), ("kept", "3"), token]).body
             #expect(planned.contains(#"value="yes" checked"#) && planned.contains(#"value="3""#), "\(planned)")
             #expect(try await alice.send("\(path)/plan", [("kept", "x"), token]).status == 422)
@@ -107,7 +130,7 @@ struct BackupPageTests {
             #expect(try await alice.get("/admin/log").body.contains("alice downloaded the backup \(OneBackup.name)"))
 
             let theirs = ("token", try await bob.token())
-            for form in ["make", "plan", "undone/all", "download/\(OneBackup.name)"] {
+            for form in ["make", "plan", "accept", "undone/all", "download/\(OneBackup.name)"] {
                 let sent = try await bob.send("\(path)/\(form)", [theirs, ("password", TestBrowser.password)])
                 #expect(sent.status == 403, "\(form)")
             }

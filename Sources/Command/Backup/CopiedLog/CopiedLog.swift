@@ -14,6 +14,18 @@ struct CopiedLog: Sendable {
 
     var pieces: [LogFile] { files.filter { $0.piece != nil } }
 
+    /// The pieces that are not a part of a later, merged one.
+    var unmerged: [LogFile] {
+        // Every piece that has been passed ends at the same index as the next one, or later.
+        var first = LogIndex(.max)
+        let all = pieces.compactMap { file in file.piece.map { (file: file, first: $0.first) } }
+        return all.sorted { ($0.file.last, $1.first) > ($1.file.last, $0.first) }.filter { piece in
+            defer { first = min(first, piece.first) }
+            // An empty piece tells until when the site was idle.
+            return piece.first < first || !piece.file.hasEntries
+        }.reversed().map(\.file)
+    }
+
     /// The fewest pieces that continue the log from an index, up to the first gap.
     func chain(after index: LogIndex, without damaged: Set<LogFile> = []) -> [LogFile] {
         let later = files.compactMap { file in
@@ -38,12 +50,16 @@ struct CopiedLog: Sendable {
     /// - Parameters:
     ///   - backups: the indices of the history's backups.
     ///   - bytes: the limit for the files before the newest backup. The later ones always stay.
-    func unneeded(beside backups: [LogIndex], keeping bytes: Int) -> [LogFile] {
+    func unneeded(beside backups: [LogIndex], keeping bytes: Int, at now: WallTime) -> [LogFile] {
         guard let oldest = backups.min(), let newest = backups.max() else { return files }
+        // Somebody may be copying the folder, and have listed it before the merge.
+        let old = CopiedLog(history, pieces.filter { $0.piece?.time ?? now < now - .days(1) })
+        let (merged, counted) = (Set(old.files).subtracting(old.unmerged), Set(unmerged))
         var room = bytes
         return files.reversed().filter { file in
+            guard !merged.contains(file) else { return true }
             guard file.last < newest else { return false }
-            room -= file.byteCount
+            if file.media != nil || counted.contains(file) { room -= file.byteCount }
             return file.last < oldest || room < 0
         }
     }

@@ -15,6 +15,8 @@ struct LogFile: Hashable, Sendable {
     let last: LogIndex
     let content: Content
     let byteCount: Int
+    /// Whether it has the path that buckets had before release 0.6.0.
+    var hasFormerPath = false
 
     init(_ history: SiteHistory, last: LogIndex, _ content: Content, byteCount: Int) {
         (self.history, self.last, self.content, self.byteCount) = (history, last, content, byteCount)
@@ -59,5 +61,6 @@ struct LogFile: Hashable, Sendable {
         if case .entries(let first, let time) = content { (first, time) } else { nil }
     }
 
+    var hasEntries: Bool { piece.map { $0.first <= last } ?? false }
     var media: BlobID? { if case .media(let id) = content { id } else { nil } }
 }

@@ -18,72 +18,85 @@ final class ReplayedBackup: Sendable {
         var time: WallTime
         /// Why the replay ended early.
         var gap: String?
+        /// The pieces that could not be read completely. Others may have had their entries.
+        var damaged: [LogFile] = []
+
+        init(_ backup: BackupContents) {
+            let saved = backup.metadata
+            (index, term, configuration, time) = (saved.index, saved.term, saved.configuration, backup.time)
+        }
     }
 
-    /// The tuples of a larger backup go through a tuple file.
-    private static let bytesInMemory: UInt64 = 512 << 20
+    /// If memory is to be saved, the old posts of a larger backup go through a tuple file.
+    private static let bytesInMemory: UInt64 = 16 << 20
     private static let filesAtOnce = 16
 
     let name: String
     let backup: BackupContents
     private let scratch: String
+    private let isFrugal: Bool
     private let state = Mutex<SalvagedState<PosixFileSystem>?>(nil)
     private let reached: Mutex<Progress>
 
-    /// - Parameter scratch: a folder for temporary files, which need not exist.
-    init(_ name: String, _ backup: BackupContents, scratch: String) {
-        self.name = name
-        self.backup = backup
-        self.scratch = scratch
-        let saved = backup.metadata
-        reached = Mutex(
-            Progress(index: saved.index, term: saved.term, configuration: saved.configuration, time: backup.time))
+    /// - Parameters:
+    ///   - scratch: a folder for temporary files, which need not exist.
+    ///   - isFrugal: whether to save memory rather than time.
+    init(_ name: String, _ backup: BackupContents, scratch: String, isFrugal: Bool = false) {
+        (self.name, self.backup, self.scratch, self.isFrugal) = (name, backup, scratch, isFrugal)
+        reached = Mutex(Progress(backup))
     }
 
     var progress: Progress { reached.withLock { $0 } }
 
-    /// Applies the entries up to a time, the end of the log, or its first gap or damage.
+    /// Applies the entries up to a time or an index, the end of the log, or its first gap or damage. Entries that lead to another digest than the
+    /// server had count as a gap.
     /// - Parameter show: is told how many of how many entries are done.
     func replay(
-        _ log: CopiedLog, from location: any BackupLocation, until end: WallTime = .distantFuture,
-        show: (Int, Int) -> Void
+        _ log: CopiedLog, from place: BackupPlace, until end: WallTime = .distantFuture, through index: LogIndex? = nil,
+        show: (Int, Int) -> Void = { _, _ in }
     ) async throws {
-        let last = log.pieces.last?.last ?? .zero
-        var (chain, damaged, damage) = (log.chain(after: progress.index)[...], Set<LogFile>(), String?.none)
-        while !chain.isEmpty {
+        let last = index ?? log.pieces.last?.last ?? .zero
+        var (chain, confirmed) = (log.chain(after: progress.index)[...], progress.index)
+        while !chain.isEmpty, progress.index < last {
+            try Task.checkCancellation()
             let files = Array(chain.prefix(Self.filesAtOnce))
             chain = chain.dropFirst(files.count)
-            let pieces = try await Self.read(files, from: location)
-            guard try await blocking({ () throws in try self.apply(pieces.joined(), until: end) }) else {
-                return reached.withLock { $0.time = end }
+            for (file, piece) in zip(files, try await place.pieces(files)) where progress.index < last {
+                let entries = piece.entries.prefix { $0.index <= last }
+                guard try await blocking({ () throws in try self.apply(entries, until: end) }) else {
+                    return reached.withLock { $0.time = end }
+                }
+                if !piece.isSound { reached.withLock { $0.damaged.append(file) } }
+                guard progress.index == file.last else {
+                    // Another server may have copied the same entries.
+                    chain = log.chain(after: progress.index, without: Set(progress.damaged))[...]
+                    break
+                }
+                guard let digest = piece.digest else { continue }
+                guard try withState({ $0.machine.digest }) == digest else {
+                    try await returnTo(confirmed, of: log, from: place)
+                    return self.end(at: last, because: "\(file.name) is of another state of the site")
+                }
+                confirmed = file.last
             }
             show(progress.index - backup.metadata.index, last - backup.metadata.index)
-            guard let bad = zip(files, pieces).first(where: { $1.last?.index != $0.last })?.0 else { continue }
-            // Another server may have copied the same entries.
-            damaged.insert(bad)
-            if bad.last > progress.index { damage = "\(bad.name) is damaged" }
-            chain = log.chain(after: progress.index, without: damaged)[...]
         }
-        reached.withLock { reached in
-            reached.time = min(end, max(reached.time, log.time(at: reached.index) ?? .epoch))
-            guard reached.index < last, reached.time < end else { return }
-            let isDamaged = damaged.contains { $0.last > reached.index }
-            reached.gap =
-                "the replay ended after log index \(reached.index) of \(last), because "
-                + ((isDamaged ? damage : nil) ?? "the next file is missing")
-        }
+        reached.withLock { $0.time = min(end, max($0.time, log.time(at: $0.index) ?? .epoch)) }
+        guard progress.index < last, progress.time < end else { return }
+        let damaged = progress.damaged.last { $0.last > progress.index }
+        self.end(at: last, because: damaged.map { "\($0.name) is damaged" } ?? "the next file is missing")
     }
 
-    /// A file that has vanished has no entries.
-    private static func read(_ files: [LogFile], from location: any BackupLocation) async throws -> [[Entry]] {
-        try await withThrowingTaskGroup(of: (Int, [Entry]).self) { group in
-            for (number, file) in files.enumerated() {
-                group.addTask {
-                    (number, try await location.content(of: file).flatMap { LogPiece.entries(in: $0, of: file) } ?? [])
-                }
-            }
-            return try await group.reduce(into: files.map { _ in [] }) { $0[$1.0] = $1.1 }
-        }
+    private func end(at last: LogIndex, because reason: String) {
+        reached.withLock { $0.gap = "the replay ended after log index \($0.index) of \(last), because \(reason)" }
+    }
+
+    /// Nothing can be taken back, so this begins again with the backup.
+    private func returnTo(_ index: LogIndex, of log: CopiedLog, from place: BackupPlace) async throws {
+        state.withLock { $0 = nil }
+        reached.withLock { [backup] in $0 = Progress(backup) }
+        try FileManager.default.removeItem(atPath: scratch)
+        try await replay(log, from: place, through: index)
     }
 
     /// - Returns: false if an entry is from after the time.
@@ -144,7 +157,7 @@ final class ReplayedBackup: Sendable {
         try FileManager.default.createSymbolicLink(
             atPath: snapshots.file(place), withDestinationPath: URL(fileURLWithPath: backup.file).path)
         var settings = TupleFolder.Settings()
-        settings.spilledAbove = min(Self.bytesInMemory, ProcessInfo.processInfo.physicalMemory / 32)
+        settings.spilledAbove = isFrugal ? Self.bytesInMemory : min(512 << 20, ServerMemory.ofMachine() / 32)
         // `save` reports a failure of the new file.
         let tuples = TupleFolder(scratch, files: files, settings: settings) { _ in }
         var state = SalvagedState(in: StateStore(snapshots: snapshots, tuples: tuples))

@@ -25,7 +25,7 @@ struct RestoreSearch {
         let media: [BlobID: LogFile]
     }
 
-    let location: any BackupLocation
+    let place: BackupPlace
     /// A folder for temporary files, which need not exist. The result may be in it.
     let scratch: String
     /// A surviving data directory of the backup's cluster.
@@ -39,22 +39,23 @@ struct RestoreSearch {
     /// - Parameter name: a backup. For other goals than `backup`, it only chooses the history.
     func find(_ name: String, _ goal: RestoreGoal) async throws -> Found {
         var catalog = BackupCatalog()
-        do { catalog = try await BackupCatalog(of: location) } catch {
+        do { catalog = try await BackupCatalog(of: place) } catch {
             guard goal == .backup else { throw error }
-            warn("only this backup can be read in \(location): \(error)")
+            warn("only this backup can be read in \(place): \(error)")
         }
         let name = backup(reaching: goal, like: name, catalog)
         let chosen = try await open(name, orAnotherIn: goal == .backup ? BackupCatalog() : catalog)
         let log = catalog.log(of: chosen.backup.history)
         let newer = catalog.items.filter { $0.index > chosen.backup.metadata.index && $0.saved.name != name }
         let end = await first(of: newer, like: chosen) { _ in true } ?? chosen
-        if let log { try await end.replay(log, from: location, show: show) }
+        if let log { try await end.replay(log, from: place, show: show) }
         let state = try await state(for: goal, chosen, end, catalog)
         let last = try await lastEnd(after: end, for: state, catalog)
         let known = (last ?? end).progress
         var reach = RestoreReach(
             stateTime: state.progress.time, knownUntil: known.time, gap: state.progress.gap ?? known.gap)
         reach.missesLaterHistory = last == nil
+        reach.hasRival = try await HistoryChoice(place: place, catalog: catalog).hasRival((last ?? end).backup.history)
         let (later, isEnd) = try await laterState(than: state, last ?? end, hasLog: log != nil, &reach)
         let media = (log?.files ?? []).compactMap { file in file.media.map { ($0, file) } }
         return Found(
@@ -91,7 +92,7 @@ struct RestoreSearch {
             last = next
         }
         if last !== end, let log = catalog.log(of: last.backup.history) {
-            try await last.replay(log, from: location, show: show)
+            try await last.replay(log, from: place, show: show)
         }
         return last
     }
@@ -115,10 +116,10 @@ struct RestoreSearch {
             let earlier = catalog.items.filter { SavedBackup.time(ofName: $0.saved.name) ?? .epoch <= time }
             guard let state = await first(of: earlier, like: chosen, where: { $0.time <= time }) else {
                 let text = Decision.text(ofTime: time)
-                throw CLIError(.notFound, "\(location) has no sound backup from before \(text): choose a later time")
+                throw CLIError(.notFound, "\(place) has no sound backup from before \(text): choose a later time")
             }
             if let log = catalog.log(of: chosen.backup.history) {
-                try await state.replay(log, from: location, until: time, show: show)
+                try await state.replay(log, from: place, until: time, show: show)
             }
             return state
         }
@@ -138,7 +139,8 @@ struct RestoreSearch {
             (newest, isKnown) = ((survivor, LogIndex(survivor.appliedIndex)), true)
             reach.knownUntil = max(reach.knownUntil, WallTime(milliseconds: survivor.wallStamp))
         }
-        let files = [try await location.latestState(of: state.backup.cluster), try former?.latestState()]
+        let saved = try await place.files.content(of: BackupPlace.latestState(of: state.backup.cluster), upTo: nil)
+        let files = [saved, try former?.latestState()]
         let file = files.compactMap { $0 }.filter { !LatestStateStamp($0).isOfHistory(after: end.backup.time) }
             .max { LatestStateStamp($0) < LatestStateStamp($1) }
         if let file, case let stamp = LatestStateStamp(file),
@@ -195,31 +197,30 @@ struct RestoreSearch {
 
     private func open(_ name: String) async throws -> ReplayedBackup {
         tell("reading the backup \(name)")
-        let file = (location as? BackupFolder).map { "\($0.path)/\(name)" } ?? temporary()
-        if !(location is BackupFolder) {
-            try PosixFileSystem().createDirectory(scratch)
-            try await location.fetch(name, to: file)
-        }
-        return ReplayedBackup(
-            name, try await blocking { () throws in try BackupContents(of: file) }, scratch: temporary())
+        return ReplayedBackup(name, try await place.contents(of: name, orCopyAt: temporary()), scratch: temporary())
     }
 
     private func temporary() -> String { "\(scratch)/\(UInt64.random(in: 0 ... .max))" }
 }
 
 extension RestoreSearch.Found {
+    /// Nil if it is missing or damaged, both among the pictures and in the copied log.
+    func picture(_ id: BlobID, from place: BackupPlace) async throws -> [UInt8]? {
+        if let content = try await place.picture(id) { return content }
+        guard let file = media[id] else { return nil }
+        return try await place.content(of: file).flatMap { BlobID(of: $0) == id ? $0 : nil }
+    }
+
     /// Copies the state's pictures to the data directory of a new server.
     /// - Returns: those that are missing or damaged.
     func restorePictures(
-        from location: any BackupLocation, to data: String, show: (Int) -> Void = { _ in }
+        from place: BackupPlace, to data: String, show: (Int) -> Void = { _ in }
     ) async throws -> [BlobID] {
         let path = LogDirectory<PosixFileSystem>.blobs(in: data)
         var missing: [BlobID] = []
         for (number, id) in contents.pictures.sorted().enumerated() {
             defer { show(number + 1) }
-            var content = try await location.picture(id)
-            if content == nil, let file = media[id] { content = try await location.content(of: file) }
-            guard let content, BlobID(of: content) == id else {
+            guard let content = try await picture(id, from: place) else {
                 missing.append(id)
                 continue
             }

@@ -13,10 +13,10 @@ struct BackupSetup {
         case unchanged
     }
 
-    let place: BackupPlace
+    let place: PlaceChoice
     let origin: Origin
     /// The place in the current settings, if they name one.
-    private let former: BackupPlace?
+    private let former: PlaceChoice?
     private let isNewServer: Bool
     private let isJoining: Bool
     private let paths: ServicePaths
@@ -24,23 +24,23 @@ struct BackupSetup {
     /// - Parameter settings: the values in the current settings file.
     init(_ command: SetupCommand, former settings: [Setting: String], paths: ServicePaths) throws(CLIError) {
         self.paths = paths
-        former = BackupPlace(settings)
+        former = PlaceChoice(settings)
         isNewServer = settings[.peer] == nil
         isJoining = command.join != nil
         let kept = isNewServer && former == nil ? KeptBackupPlace(paths: paths) : nil
         let keptValues = (try? kept?.read())?.values ?? [:]
-        if let named = BackupPlace(command, former: settings.merging(keptValues) { own, _ in own }) {
+        if let named = PlaceChoice(command, former: settings.merging(keptValues) { own, _ in own }) {
             (place, origin) = (named, .flag)
         } else if let last = try kept?.read() {
             (place, origin) = (last, .reset)
         } else {
-            place = former ?? BackupPlace(folder: paths.backups)
+            place = former ?? PlaceChoice(folder: paths.backups)
             origin = isNewServer ? .newServer : .unchanged
         }
     }
 
     /// The place to write into the settings, or nil if they stay as they are.
-    var newPlace: BackupPlace? { origin == .flag || origin == .reset ? place : nil }
+    var newPlace: PlaceChoice? { origin == .flag || origin == .reset ? place : nil }
 
     private var folder: ServiceFolder? { place.folder.map { ServiceFolder(path: $0, mayBeShared: isJoining) } }
     private var isDefault: Bool { place.folder == paths.backups }

@@ -12,9 +12,9 @@ struct KeptBackupPlace {
 
     /// - Returns: nil if no reset has kept a place.
     /// - Throws: if the reset could not find out the place. The default folder might then offer old backups.
-    func read() throws(CLIError) -> BackupPlace? {
+    func read() throws(CLIError) -> PlaceChoice? {
         guard try OptionalFile.exists(path) else { return nil }
-        guard let place = BackupPlace(try ConfigFile(path: path).values) else {
+        guard let place = PlaceChoice(try ConfigFile(path: path).values) else {
             throw CLIError(
                 .wrongUsage,
                 "the settings of the former server could not be read, so the place of its backups is unknown: give --backups FOLDER or --backup-store URL. The default folder is \(paths.backups)"
@@ -29,21 +29,21 @@ struct KeptBackupPlace {
         let file = paths.settings(of: server)
         guard let entries = try? YAMLFile.read(file, noting: &mistakes) else { return nil }
         let values = ConfigFile(entries, of: file, noting: &mistakes).values
-        return BackupPlace(values) != nil || (try? mistakes.requireNone()) != nil ? values : nil
+        return PlaceChoice(values) != nil || (try? mistakes.requireNone()) != nil ? values : nil
     }
 
     /// Notes a server's place as it will be after the moves of a reset.
     func keep(of server: String, through moves: [SetupReset.Move]) throws(CLIError) {
         guard try OptionalFile.exists(paths.settings(of: server)) else { return }
         guard let settings = settings(of: server) else { return try write([:]) }
-        let place = BackupPlace(settings) ?? BackupPlace(folder: paths.data(of: server) + "/backups")
+        let place = PlaceChoice(settings) ?? PlaceChoice(folder: paths.data(of: server) + "/backups")
         var values = place.values
         if let folder = place.folder, let moved = Self.destination(of: folder, moves) {
             guard (try? FileManager.default.contentsOfDirectory(atPath: folder))?.isEmpty == false else {
                 return forget()
             }
             values[.backups] = moved
-        } else if BackupPlace(settings) == nil {
+        } else if PlaceChoice(settings) == nil {
             return
         }
         if let file = place.keyFile, Self.destination(of: file, moves) != nil,

@@ -22,7 +22,7 @@ struct ServiceFolder {
         let entries = entries
         guard entries.contains(where: isBackup) else { return [] }
         return entries.filter { name in
-            isBackup(name) || name == "pictures" || name.hasPrefix("latest-state-")
+            isBackup(name) || name == "pictures" || BackupPlace.isOtherFile(name)
         }.sorted()
     }
 

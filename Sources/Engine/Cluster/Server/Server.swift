@@ -326,17 +326,21 @@ public final class Server: Sendable {
         return nil
     }
 
-    /// The applied entries after an index, with about `maximumBytes` of payload, and the last applied index.
+    /// The applied entries after an index, with about `maximumBytes` of payload, the last applied index, and the digest there.
     /// - Returns: nil if the replica thread did not answer. The entries are nil if this server no longer has the first of them.
-    package func appliedEntries(after index: LogIndex, maximumBytes: Int) async -> (entries: [Entry]?, last: LogIndex)?
-    {
+    package func appliedEntries(
+        after index: LogIndex, maximumBytes: Int
+    ) async -> (entries: [Entry]?, last: LogIndex, digest: UInt64?)? {
         await ask { replica in
-            let last = replica.appliedIndex
-            guard index < last else { return ([], last) }
+            let (last, digest) = (replica.appliedIndex, replica.appliedDigest)
+            guard index < last else { return ([], last, digest) }
             let entries = replica.consensus.entries(from: index.next, through: last, maximumBytes: maximumBytes)
-            return (entries.isEmpty ? nil : entries, last)
+            return (entries.isEmpty ? nil : entries, last, digest)
         }
     }
+
+    /// See `PurgeSchedule.isBehind`.
+    package func hasOverdueEvents() async -> Bool { await ask { $0.machine.purges.isBehind } ?? false }
 
     /// The path of the file for an index that `saveSnapshot` has returned. This blocks.
     package func fileOfSnapshot(at index: LogIndex) throws(SnapshotError) -> String {

@@ -174,9 +174,12 @@ struct ProblemFinder {
     }
 
     private var backups: [SiteProblem] {
-        guard let site = status.site else { return [] }
-        let failed = site.backupError.map(SiteProblem.failedBackup) ?? site.logCopyError.map(SiteProblem.failedLogCopy)
-        return [failed, site.missingBackup.map(SiteProblem.missingBackup)].compactMap { $0 }
+        guard let site = status.site?.backups else { return [] }
+        return [
+            site.backupError.map(SiteProblem.failedBackup) ?? site.logCopyError.map(SiteProblem.failedLogCopy),
+            site.trialError.map(SiteProblem.failedTrial), site.missing.map(SiteProblem.missingBackup),
+            site.isOnSameDisk ? SiteProblem.backupsOnSameDisk : nil, site.isRolledBack ? SiteProblem.rolledBack : nil,
+        ].compactMap { $0 }
     }
 }
 

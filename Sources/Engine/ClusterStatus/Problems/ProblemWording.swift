@@ -294,6 +294,32 @@ extension SiteProblem {
             remedy: Phrase("Make a backup on the page Backups, and have one made every night."))
     }
 
+    static func failedTrial(_ error: String) -> Self {
+        Self(
+            .backupTrial, Phrase("The trial restore has failed"),
+            consequence: Phrase("A restore might lose data, because backups or their log are damaged or incomplete."),
+            remedy: Phrase(
+                "The page Backups has the reason. Check the disk, and make a backup there to repeat the trial.")
+        ).with(detail: error)
+    }
+
+    static var backupsOnSameDisk: Self {
+        Self(
+            .backupSameDisk, Phrase("The backups are only on the server’s own disk"),
+            consequence: Phrase("If that disk is lost, the site and its backups are lost together."),
+            remedy: Phrase(
+                "Keep the backups on another disk or in a bucket, add servers, or accept this on the page Backups.")
+        ).with(command: "sudo starling setup --backups /mnt/DISK/starling", isWarning: true)
+    }
+
+    static var rolledBack: Self {
+        Self(
+            .rolledBack, Phrase("The site was put back to an earlier state"),
+            consequence: Phrase("Later posts are missing, and later suspensions and deletions are undone."),
+            remedy: Phrase("To get them back, restore the earlier history. Otherwise, accept this on the page Backups.")
+        )
+    }
+
     private static var backupRisk: Phrase {
         Phrase("If the servers lose their disks, everything since the last good backup is lost.")
     }

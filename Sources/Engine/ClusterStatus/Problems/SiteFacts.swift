@@ -24,11 +24,21 @@ package struct SiteFacts: Sendable, Equatable {
         }
     }
 
-    package var missingBackup: MissingBackup?
-    /// Why the last backup has failed.
-    package var backupError: String?
-    /// Why the copy of the log is behind.
-    package var logCopyError: String?
+    package struct Backups: Sendable, Equatable {
+        package var missing: MissingBackup?
+        /// Why the last backup has failed, why the copy of the log is behind, and why the last trial restore has failed.
+        package var backupError: String?
+        package var logCopyError: String?
+        package var trialError: String?
+        /// Whether a single server has its backups on its own disk, and no admin has accepted that.
+        package var isOnSameDisk = false
+        /// Whether the servers were put back to an earlier state, and no admin has confirmed that.
+        package var isRolledBack = false
+
+        package init() {}
+    }
+
+    package var backups = Backups()
     package var certificates: [Certificate] = []
 
     package init() {}

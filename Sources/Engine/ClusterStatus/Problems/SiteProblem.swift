@@ -22,8 +22,11 @@ package struct SiteProblem: Sendable, Equatable {
         case clock
         case diskSlow = "disk-slow"
         case logBlocked = "log-blocked"
+        case rolledBack = "rolled-back"
         case backupFailed = "backup-failed"
+        case backupTrial = "backup-trial"
         case backupOld = "backup-old"
+        case backupSameDisk = "backup-same-disk"
         case filesScarce = "files-scarce"
         case serverStarting = "server-starting"
 
@@ -37,13 +40,17 @@ package struct SiteProblem: Sendable, Equatable {
                 .roomForPosts, .filesLost, .diskSlow, .filesScarce, .serverStarting:
                 true
             case .portClosed, .dnsRecords, .diskSpace, .certificate, .objectStore, .clock, .logBlocked, .backupFailed,
-                .backupOld:
+                .backupTrial, .backupOld, .backupSameDisk, .rolledBack:
                 false
             }
         }
 
         /// The page where an admin learns more.
-        package var page: String { self == .backupFailed || self == .backupOld ? "/admin/backups" : "/cluster" }
+        package var page: String { concernsBackups ? "/admin/backups" : "/cluster" }
+
+        package var concernsBackups: Bool {
+            [.rolledBack, .backupFailed, .backupTrial, .backupOld, .backupSameDisk].contains(self)
+        }
     }
 
     package var kind: Kind
@@ -73,7 +80,9 @@ package struct SiteProblem: Sendable, Equatable {
             case .linkMissing, .portClosed, .diskSpace, .clock, .logBlocked, .serverStarting:
                 ([kind.rawValue] + servers).joined(separator: " ")
             case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .memory, .roomForPosts, .certificate,
-                .dnsRecords, .filesLost, .objectStore, .diskSlow, .backupFailed, .backupOld, .filesScarce:
+                .dnsRecords, .filesLost, .objectStore, .diskSlow, .backupFailed, .backupTrial, .backupOld,
+                .backupSameDisk,
+                .rolledBack, .filesScarce:
                 kind.rawValue
             }
     }

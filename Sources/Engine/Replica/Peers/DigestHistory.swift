@@ -13,9 +13,13 @@ struct DigestHistory: Sendable {
     private var ties = 0
     private static let tiesBorne = 8
 
+    /// The digest after the last entry that was applied completely.
+    private(set) var last: (index: LogIndex, digest: UInt64)?
+
     var newest: (index: LogIndex, digest: UInt64) { checkpoints.last ?? (.zero, 0) }
 
     mutating func applied(_ index: LogIndex, digest: UInt64) {
+        last = (index, digest)
         guard index.rawValue % DigestHistory.interval == 0 else { return }
         checkpoints.append((index, digest))
         if checkpoints.count > 2 * DigestHistory.kept {

@@ -4,6 +4,8 @@ import ByteCoding
 public struct SnapshotTuples: Sendable {
     /// The cluster's time of the snapshot's last entry, in milliseconds since 1970; 0 until the header has been read.
     package private(set) var wallStamp: UInt64 = 0
+    /// See `StateMachine.digest`.
+    package private(set) var digest: UInt64 = 0
     private let space: [UInt8]
     /// The bytes of an incomplete block.
     private var pending: [UInt8] = []
@@ -67,8 +69,9 @@ public struct SnapshotTuples: Sendable {
     private mutating func readHeader(_ reader: inout ByteReader) throws(MalformedBytes) {
         _ = try reader.readRaw(2 * 8, "header of a snapshot")
         wallStamp = try reader.readUInt64("time of a snapshot")
+        digest = try reader.readUInt64("digest of a snapshot")
         // Skip the header's other numbers and counts.
-        _ = try reader.readRaw(8 * 8, "header of a snapshot")
+        _ = try reader.readRaw(7 * 8, "header of a snapshot")
         _ = try Position(from: &reader)
         _ = try Position(from: &reader)
         guard !reader.isAtEnd else { return }

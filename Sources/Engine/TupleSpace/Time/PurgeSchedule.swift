@@ -21,6 +21,9 @@ package struct PurgeSchedule: Sendable, Equatable {
     /// The lease time of the next purge that is owed; nil if there is none.
     var deadline: UInt64? { owed > 0 ? notBefore : nil }
 
+    /// Whether the state still has events that would be gone if the cluster had not been off.
+    package var isBehind: Bool { owed > 1 }
+
     /// How many periods begin between two wall stamps.
     func periods(from old: UInt64, to new: UInt64) -> UInt64 {
         let (first, second) = (old / Limits.purgeMilliseconds, new / Limits.purgeMilliseconds)

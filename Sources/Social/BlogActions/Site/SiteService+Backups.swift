@@ -4,7 +4,7 @@ import RecordCoding
 import TupleSpace
 
 extension SiteService {
-    /// Nil if there was none, or if it is gone.
+    /// The last backup that somebody saved by hand; nil if there was none, or if it is gone.
     package func lastBackup() async throws -> Backup? { try await storedBackup(Backup.template, .local)?.backup }
 
     /// The last backup if it is gone, and there is no newer one.
@@ -31,45 +31,37 @@ extension SiteService {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(Backup.template)),
             .takeIfAny(space: BlogSpaces.settings, .init(Backup.lostTemplate)),
-            .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(backup.fields, to: BlogSpaces.settings),
         ]
         try await database.submit(BlogTransaction(steps))
     }
 
-    /// Corrects the record of the last backup.
-    /// - Parameter new: nil if the backup is gone.
-    /// - Returns: false if the record has changed meanwhile.
-    package func correct(_ old: Backup, to new: Backup?) async throws -> Bool {
-        guard let stored = try await storedBackup(Backup.template, .linearizable), stored.backup == old else {
-            return false
+    /// Those of all servers that ever had backups.
+    package func placeRecords() async throws -> [PlaceRecord] {
+        try await database.readAll(PlaceRecord.all, from: BlogSpaces.settings).compactMap {
+            PlaceRecord($0.tuple.fields)
         }
-        let known = Template(exactly: stored.fields)
+    }
+
+    package func remember(_ record: PlaceRecord) async throws {
         let steps: [Transaction.Step] = [
-            .takeIfAny(space: BlogSpaces.settings, .init(Backup.lostTemplate)),
-            .write(new?.fields ?? old.lostFields, to: BlogSpaces.settings),
-        ]
-        let guarded = Transaction.Guard.take(space: BlogSpaces.settings, .init(known))
-        return try await database.submit(BlogTransaction(if: guarded, steps)) != nil
-    }
-
-    package func backupProblem() async throws -> BackupProblem? {
-        let found = try await server.read(
-            BackupProblem.template, from: BlogSpaces.settings, timeout: .none, consistency: .local)
-        return found.tuple.flatMap { BackupProblem($0.tuple.fields) }
-    }
-
-    /// Removes the record of a problem, unless another one has replaced it.
-    package func forget(_ problem: BackupProblem) async throws {
-        try await database.submit(
-            BlogTransaction([.takeIfAny(space: BlogSpaces.settings, .init(Template(exactly: problem.fields)))]))
-    }
-
-    package func remember(_ problem: BackupProblem) async throws {
-        let steps: [Transaction.Step] = [
-            .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
-            .write(problem.fields, to: BlogSpaces.settings),
+            .takeIfAny(space: BlogSpaces.settings, .init(record.template)),
+            .write(record.fields, to: BlogSpaces.settings),
         ]
         try await database.submit(BlogTransaction(steps))
+    }
+
+    /// Records that the file of the last backup is gone, unless there is a newer one.
+    /// - Returns: false if the record has changed meanwhile.
+    package func noteLoss(of backup: Backup) async throws -> Bool {
+        guard let stored = try await storedBackup(Backup.template, .linearizable), stored.backup == backup else {
+            return false
+        }
+        let steps: [Transaction.Step] = [
+            .takeIfAny(space: BlogSpaces.settings, .init(Backup.lostTemplate)),
+            .write(backup.lostFields, to: BlogSpaces.settings),
+        ]
+        let known = Transaction.Guard.take(space: BlogSpaces.settings, .init(Template(exactly: stored.fields)))
+        return try await database.submit(BlogTransaction(if: known, steps)) != nil
     }
 }

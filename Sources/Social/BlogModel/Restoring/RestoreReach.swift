@@ -12,6 +12,8 @@ package struct RestoreReach: Equatable, Sendable {
     package var gap: String?
     /// Whether the site went on after an earlier restore, in a history whose suspensions and deletions cannot be repeated.
     package var missesLaterHistory = false
+    /// Whether another history of the site went on at the same time, and got posts.
+    package var hasRival = false
 
     package init(stateTime: WallTime, knownUntil: WallTime, gap: String? = nil) {
         self.stateTime = stateTime
@@ -24,18 +26,20 @@ package struct RestoreReach: Equatable, Sendable {
         else { return nil }
         self.init(stateTime: state, knownUntil: known, gap: entries["gap"]?.text)
         missesLaterHistory = entries["forked"] == .bool(true)
+        hasRival = entries["rival"] == .bool(true)
     }
 
     package var value: Value {
         .map([
             "state": .time(stateTime), "known": .time(knownUntil), "gap": gap.map { .string(String($0.prefix(500))) },
-            "forked": missesLaterHistory ? .bool(true) : nil,
+            "forked": missesLaterHistory ? .bool(true) : nil, "rival": hasRival ? .bool(true) : nil,
         ])
     }
 
     /// Whether so little can be missing that the site opens without an admin.
     package func isRecent(at now: WallTime) -> Bool {
-        gap == nil && !missesLaterHistory && now.distance(to: knownUntil) <= BlogLimits.unknownBeforeOpening
+        gap == nil && !missesLaterHistory && !hasRival
+            && now.distance(to: knownUntil) <= BlogLimits.unknownBeforeOpening
     }
 
     /// For admins and operators.
@@ -47,6 +51,10 @@ package struct RestoreReach: Equatable, Sendable {
         if missesLaterHistory {
             sentences.append(
                 Phrase("The site went on after an earlier restore. Those suspensions and deletions are undone."))
+        }
+        if hasRival {
+            sentences.append(
+                Phrase("Another copy of this site ran at the same time, and has posts that this one lacks."))
         }
         return sentences
     }

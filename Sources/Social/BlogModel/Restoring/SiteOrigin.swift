@@ -17,7 +17,7 @@ package struct RestoredData: Sendable {
     }
 }
 
-/// The cluster in which a restored site began. Kept as `("origin", map)` in the settings; other sites have no such tuple.
+/// The cluster in which a site began. Kept as `("origin", map)` in the settings, once the site was restored or rolled back.
 package struct SiteOrigin: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "origin", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
@@ -30,6 +30,8 @@ package struct SiteOrigin: Equatable, Sendable {
     package var reach: RestoreReach?
     /// Older news is not mailed, because a restore has lost the record of which mails were sent.
     package var mailStart: WallTime
+    /// When a server last found that the site had been put back to an earlier state without a restore; nil if not since `restored`.
+    package var rolledBack: WallTime?
 
     package static let template = layout.template(last: .map)
 
@@ -46,6 +48,7 @@ package struct SiteOrigin: Equatable, Sendable {
         self.init(cluster: cluster, restored: entries["restored"]?.time ?? .epoch)
         reach = entries["reach"].flatMap(RestoreReach.init)
         mailStart = entries["mail start"]?.time ?? restored
+        rolledBack = entries["rolled back"]?.time
     }
 
     package var fields: [Value] {
@@ -53,6 +56,7 @@ package struct SiteOrigin: Equatable, Sendable {
             map: .map([
                 "cluster": .string(cluster), "restored": .time(restored), "reach": reach?.value,
                 "mail start": .time(mailStart),
+                "rolled back": rolledBack.map(Value.time),
             ]))
     }
 }

@@ -1,80 +1,28 @@
 import Blobs
 import BlogModel
-import Foundation
-import Glibc
 
-/// A backup in the folder or bucket of a server.
-package struct SavedBackup: Equatable, Sendable {
-    package var name: String
-    package var time: WallTime
-    /// The size without the pictures.
-    package var byteCount: Int
+/// What a server finds in its folder or bucket.
+package struct PlaceSurvey: Equatable, Sendable {
+    /// The backups of the site's present history, the oldest first.
+    package var backups: [SavedBackup] = []
+    /// Whether a server has made a backup there, in any history.
+    package var isInUse = false
+    /// Whether the backups would be lost with the site's own disk.
+    package var isOnDataDisk = false
+    /// The mount point of the folder's disk; nil for a bucket.
+    package var mountPoint: String?
 
-    package init(name: String, time: WallTime, byteCount: Int) {
-        self.name = name
-        self.time = time
-        self.byteCount = byteCount
-    }
-
-    private static let (prefix, suffix, format) = ("starling-", ".snapshot", "%Y-%m-%d-%H%M%S")
-    private static let extraSuffix = "-extra.snapshot"
-
-    /// Whether a server made it because the copy of the log needed one. Such backups never take the place of the others.
-    package var isExtra: Bool { name.hasSuffix(Self.extraSuffix) }
-
-    /// The name of a backup that a server makes at this time, in UTC.
-    package static func name(at time: WallTime, isExtra: Bool = false) -> String {
-        var (seconds, parts) = (time_t(time.seconds), tm())
-        gmtime_r(&seconds, &parts)
-        var text = [CChar](repeating: 0, count: 32)
-        let count = strftime(&text, text.count, format, &parts)
-        let digits = String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-        return prefix + digits + (isExtra ? extraSuffix : suffix)
-    }
-
-    /// The time in such a name; nil for a file that people named themselves. Servers delete only their own backups.
-    package static func time(ofName name: String) -> WallTime? {
-        guard name.hasPrefix(prefix), name.hasSuffix(suffix) else { return nil }
-        let text = name.dropFirst(prefix.count).dropLast((name.hasSuffix(extraSuffix) ? extraSuffix : suffix).count)
-        let numbers = text.split(separator: "-").compactMap { Int32($0) }
-        guard numbers.count == 4, text.utf8.count == "2026-12-21-030000".utf8.count else { return nil }
-        var parts = tm()
-        parts.tm_year = numbers[0] - 1_900
-        parts.tm_mon = numbers[1] - 1
-        parts.tm_mday = numbers[2]
-        parts.tm_hour = numbers[3] / 10_000
-        parts.tm_min = numbers[3] / 100 % 100
-        parts.tm_sec = numbers[3] % 100
-        return WallTime(seconds: UInt64(max(0, timegm(&parts))))
-    }
+    package init() {}
 }
 
-/// The result of a new backup, and of reading all earlier ones.
-package struct BackupReport: Equatable, Sendable {
-    package var backup: SavedBackup
-    /// The path or address of the new backup.
-    package var file: String
-    package var machine: String
-    package var keeper: Backup.Keeper?
-    /// The number of pictures that no server could provide.
-    package var missingPictures = 0
-    /// Why earlier backups cannot be read, by their names.
-    package var damaged: [String: String] = [:]
+/// The backups that stay in a place.
+package struct Retention: Equatable, Sendable {
+    /// Their number, without the extra ones.
+    package var count: Int
+    /// Older ones go, except for the last sound one.
+    package var oldest: WallTime
 
-    package init(_ backup: SavedBackup, file: String, machine: String) {
-        self.backup = backup
-        self.file = file
-        self.machine = machine
-    }
-}
-
-/// The result of a server's search for the last backup.
-package enum BackupFinding: Equatable, Sendable {
-    /// The record is right, or only another server can tell.
-    case unchanged
-    /// This server keeps the backup from now on, with this record.
-    case kept(Backup)
-    case gone
+    package init(count: Int, oldest: WallTime = .epoch) { (self.count, self.oldest) = (count, oldest) }
 }
 
 /// The folder or bucket in which a server keeps its backups. The program provides it.
@@ -83,40 +31,50 @@ package protocol SiteBackups: Sendable {
     var place: String { get }
     /// Whether the settings name the place. Then there is a backup every night, unless an admin switches that off.
     var isNamed: Bool { get }
-    /// Whether the backups are on the disk of the site itself, and would be lost with it.
-    var isOnDataDisk: Bool { get async }
-    /// The number of servers that make the nightly backup before this one does, if they can.
+    /// A bucket has no locks, and each request costs a little.
+    var isBucket: Bool { get }
+    /// The number of running servers before this one, by their names.
     var turn: Int { get }
-    /// The time between two searches for the last backup.
-    var searchPause: Duration { get }
-    /// The time between two copies of the log.
-    var copyPause: Duration { get }
+    /// This server's name in its cluster, and the name of its machine.
+    var serverName: String { get }
+    var machine: String { get }
+    /// The id of its cluster, and the ids of the members by their names.
+    var cluster: String { get }
+    var members: [String: String] { get }
 
-    /// The oldest first.
+    /// All backups there, the oldest first.
     func backups() async throws -> [SavedBackup]
-    /// Looks whether the site's last backup still exists.
-    func find(_ last: Backup) async throws -> BackupFinding
-    /// Checks before an automatic backup that the folder is still on the disk of the last one.
-    /// - Throws: if that disk is not mounted, so that the backup would go to the disk below.
-    func confirm(_ last: Backup) async throws
-    /// Makes a backup, and reads it and all earlier ones. Deletes the oldest, and the pictures that no backup needs.
-    /// - Parameter kept: the number of backups of servers that stay; nil for an extra backup, which replaces only the last extra one.
-    func make(at time: WallTime, kept: Int?, in history: SiteHistory) async throws -> BackupReport
+    func survey(_ history: SiteHistory) async throws -> PlaceSurvey
+    /// Whether the file of a backup that somebody saved on this machine is known to be gone.
+    func isGone(_ saved: Backup) async -> Bool
+
+    /// Makes a backup, unless another server has added one to those that are known.
+    /// - Parameter known: nil to make one in any case.
+    /// - Returns: the backup from which the copied log should lead to the new one, which is the new one if there is no such log. Nil if no
+    ///   backup was made.
+    func make(_ name: String, in history: SiteHistory, unlessBeyond known: [SavedBackup]?) async throws -> String?
+    /// Restores a backup on trial, replays the log until another, and reads pictures.
+    /// - Throws: what is damaged or differs.
+    func tryRestore(of base: String, until backup: String) async throws
+    /// Deletes old backups, and the pictures and the log that only these need.
+    /// - Returns: why some backups cannot be read, by their names.
+    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String]
+    /// The same for a folder that the settings no longer name, whose last backup goes, too.
+    /// - Returns: whether backups are left there.
+    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool
+
     /// Copies the new entries of the log beside the backups, with their pictures.
     /// - Parameters:
-    ///   - last: the last backup. Somebody may have made it by hand, in another folder of this machine.
+    ///   - saved: the last backup that somebody saved by hand. If it is on this machine, its folder gets the log, too.
     ///   - isFinal: whether this server stops, and so must not leave the work to another one.
-    func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState
+    func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState
+
     /// Prepares the data of a backup, which replaces this server's own data at its next start.
     func restore(_ name: String, to goal: RestoreGoal) async throws
-    /// The end of each history that has backups here, the newest first.
+    /// The end of each history that has backups here. The one that the site has continued comes first.
     func histories() async throws -> [HistoryEnd]
     /// Ends this server, and starts it again.
     func restart()
-    /// This server's name in its cluster.
-    var serverName: String { get }
-    /// The id of its cluster.
-    var cluster: String { get }
     /// Makes this server refuse native clients while the site waits for a restore, or serve them again.
     func setAwaitsRestore(_ awaits: Bool)
     /// Logs a warning for operators.
@@ -130,13 +88,8 @@ package protocol SiteBackups: Sendable {
 }
 
 extension SiteBackups {
-    package var isOnDataDisk: Bool { !isNamed }
-    package var searchPause: Duration { .seconds(60) }
-    package func find(_ last: Backup) async throws -> BackupFinding { .unchanged }
-    package func confirm(_ last: Backup) async throws {}
-    package var copyPause: Duration { .seconds(60) }
-    package func copyLog(of history: SiteHistory, beside last: Backup, isFinal: Bool) async throws -> LogCopyState {
-        .current
-    }
-    package func histories() async throws -> [HistoryEnd] { [] }
+    /// The time between two looks at the place.
+    var searchPause: Duration { isBucket ? .seconds(60) : .seconds(2) }
+    /// The time between two copies of the log.
+    var copyPause: Duration { isBucket ? .seconds(3) : .seconds(2) }
 }

@@ -3,14 +3,14 @@ import BlogStore
 import RecordCoding
 import TupleSpace
 
-/// Identifies the log of a site between two restores. A restore may keep the cluster's id, but always begins a new history.
+/// Identifies the log of a site between two restores or rollbacks. These may keep the cluster's id, but always begin a new history.
 package struct SiteHistory: Hashable, Sendable, CustomStringConvertible {
     /// The id of the site's first cluster.
     package let site: String
     /// See `Founding`; `epoch` if it is unknown.
     package let founded: WallTime
     package let cluster: String
-    /// The time of the restore with which it began; `epoch` for a site's first history.
+    /// When it began; `epoch` for a site's first history.
     package let began: WallTime
 
     /// The history of a state with these tuples in its settings.
@@ -19,7 +19,7 @@ package struct SiteHistory: Hashable, Sendable, CustomStringConvertible {
         site = origin?.cluster ?? cluster
         founded = settings.lazy.compactMap(Founding.time).first ?? .epoch
         self.cluster = cluster
-        began = origin?.restored ?? .epoch
+        began = origin?.rolledBack ?? origin?.restored ?? .epoch
     }
 
     /// Reads `description`.
@@ -47,5 +47,20 @@ extension BlogDatabase {
             settings += try await readAll(template, from: BlogSpaces.settings).map(\.tuple.fields)
         }
         return SiteHistory(of: cluster, settings: settings)
+    }
+
+    /// Ends a history whose copy has entries that the cluster no longer has, unless another server was first.
+    func beginHistory(after ended: SiteHistory) async throws {
+        let stored = try await server.read(
+            SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable
+        ).tuple?.tuple.fields
+        let known = stored.flatMap(SiteOrigin.init)
+        guard known?.rolledBack ?? known?.restored ?? .epoch == ended.began else { return }
+        var origin = known ?? SiteOrigin(cluster: ended.site, restored: .epoch)
+        origin.rolledBack = max(clock.now, ended.began + .milliseconds(1))
+        let isUnchanged: Transaction.Step =
+            stored.map { .take(space: BlogSpaces.settings, .init(Template(exactly: $0))) }
+            ?? .absent(space: BlogSpaces.settings, .init(SiteOrigin.template))
+        try await commitUnlessChanged(BlogTransaction([isUnchanged, .write(origin.fields, to: BlogSpaces.settings)]))
     }
 }

@@ -38,10 +38,7 @@ package struct ProblemService: BlogService {
                     server: $0.server, expires: $0.time.seconds, file: $0.file, renewalError: $0.problem,
                     nextTry: $0.nextTry?.seconds)
             }
-            if let problem = try await site.backupProblem() {
-                if problem.concernsLog { facts.logCopyError = problem.text } else { facts.backupError = problem.text }
-            }
-            facts.missingBackup = try await backups.missingBackup(at: clock.now)
+            facts.backups = try await backups.health(at: clock.now).facts
             return facts
         }
     }

@@ -104,7 +104,7 @@ package final class RestoreChoice: BlogService {
     /// - Parameter again: whether to repeat an old search. The admin may have moved the backups away.
     private func findsBackups(again: Bool, _ store: any SiteBackups) async -> Bool {
         let task = search.withLock { search in
-            if let search, !again || .now - search.began < store.searchPause { return search.task }
+            if let search, !again || .now - search.began < .seconds(store.isBucket ? 15 : 2) { return search.task }
             let task = Task { [backups] in (try? await backups.saved().isEmpty) != true }
             search = (task, .now)
             return task

@@ -84,6 +84,9 @@ enum ActivityText {
         case "reopen the site": return say("\(who) opened the site after a restore")
         case "replace secrets": return say("\(who) replaced the site’s secrets")
         case "backup plan": return say("\(who) changed when backups are made")
+        case "backup risk" where record.detail == AcceptedRisk.sameDisk.rawValue:
+            return say("\(who) accepted that the backups are on the server’s own disk")
+        case "backup risk": return say("\(who) accepted that the site was put back to an earlier state")
         case "backup download": return say("\(who) downloaded the backup \(about)")
         case "cluster-lead": return say("\(who) made \(about) the leader")
         case "cluster-add": return say("\(who) added the server \(about)")

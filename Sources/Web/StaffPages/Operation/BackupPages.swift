@@ -19,7 +19,10 @@ struct BackupPages: PageArea {
         viewers.onPage(&routes, Self.path, needs: .admin) { try await backupsPage($1, $2, .none) }
         routes.on(.post, "\(Self.path)/make") { context in
             try await forms.answer(context, needs: .admin, showing: backupsPage) { user, _ in
-                try await backups.begin(by: user)
+                guard let maker = backupMaker else {
+                    throw BlogError(.notReady, "This server has no place for backups.")
+                }
+                try await maker.begin(by: user)
                 let say = context.language
                 return say("A backup is being made.")
             }
@@ -32,36 +35,46 @@ struct BackupPages: PageArea {
                 return say("Saved")
             }
         }
+        routes.on(.post, "\(Self.path)/accept") { context in
+            try await forms.answer(context, needs: .admin, showing: backupsPage) { user, form in
+                if let risk = AcceptedRisk(rawValue: form["risk"] ?? "") { try await backups.accept(risk, by: user) }
+                let say = context.language
+                return say("Saved")
+            }
+        }
         addDownload(to: &routes)
         addUndoneActions(to: &routes)
     }
 
     private func backupsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let (say, service) = (viewer.say, backups)
-        let (backup, plan) = (try await service.last(), try await service.plan())
-        let age = BackupAge(backup, plan, now: clock.now)
-        let problem = try await site.backupProblem()
+        let (health, maker) = (try await service.currentHealth(), backupMaker)
+        let (plan, facts) = (health.plan, health.facts)
+        let age = BackupAge(health.last, plan, now: clock.now)
         var view = BackupsView(
             frame: await frames.frame(say("Backups"), at: Self.path, viewer), tabs: adminTabs.tabs(.backups, viewer),
-            problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: backup,
-            failure: problem?.concernsLog == false ? problem?.text : nil, isWorking: service.isWorking,
-            risk: Self.risk(await cluster.snapshot(), say))
-        view.logFailure = problem?.concernsLog == true ? problem?.text : nil
-        view.copiesLog = logCopy.isCurrent && view.logFailure == nil
-        view.isDegraded = age.isOld || view.logFailure != nil
-        view.isLost = try await site.lostBackup() != nil
-        view.isUnchecked = backup.map { $0.keeper?.canCheck != true } ?? false
+            problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: health.last,
+            failure: facts.backupError, logFailure: facts.logCopyError, trialFailure: facts.trialError,
+            isWorking: maker?.isWorking == true, risk: Self.risk(await cluster.snapshot(), say))
+        view.copiesLog = logCopy?.isCurrent == true && view.logFailure == nil
+        view.tried = health.tried.map { Decision.text(ofTime: $0) }
+        view.isDegraded = age.isOld || facts.backupError ?? facts.logCopyError ?? facts.trialError != nil
+        (view.isLost, view.isByHand) = (health.isLost, health.last.map { $0.place == nil } ?? false)
+        (view.isRolledBack, view.mayAcceptDisk) = (facts.isRolledBack, facts.isOnSameDisk)
+        view.others = health.places.filter { $0.server != service.store?.serverName }.map {
+            .init(server: $0.server, place: $0.place, age: BackupAge($0.backup, plan, now: clock.now).label(say))
+        }
+        view.hasOthers = !view.others.isEmpty
         if let store = service.store {
-            let damaged = service.damaged
-            // Read the list of backups first: this fails in time if the disk hangs, and then the disk is not asked again.
+            let (damaged, own) = (maker?.damaged ?? [:], health.places.first { $0.server == store.serverName })
             view.store = .init(
-                place: store.place, isOnDataDisk: false, isNightly: plan.isNightly, kept: plan.kept,
+                place: store.place, isOnDataDisk: own?.isOnDataDisk ?? !store.isNamed, isNightly: plan.isNightly,
+                kept: plan.kept,
                 minimumKept: BackupPlan.retentionRange.lowerBound, maximumKept: BackupPlan.retentionRange.upperBound)
             do {
                 view.backups = try await service.saved().reversed().map {
                     .init($0, damage: damaged[$0.name], clock.now, say)
                 }
-                view.store?.isOnDataDisk = await store.isOnDataDisk
             } catch { view.failure = "\(error)" }
             view.hasBackups = !view.backups.isEmpty
         }
@@ -202,6 +215,14 @@ struct BackupsView: FramedView {
         var maximumKept: Int
     }
 
+    /// The place of another server.
+    struct Other: Encodable, Sendable {
+        var server: String
+        var place: String
+        /// That of its newest backup.
+        var age: String
+    }
+
     struct Row: Encodable, Sendable {
         var name: String
         var url: String
@@ -273,6 +294,9 @@ struct BackupsView: FramedView {
     var failure: String?
     /// Why the copy of the log is behind.
     var logFailure: String?
+    /// Why the last trial restore failed, and when one last succeeded.
+    var trialFailure: String?
+    var tried: String?
     var copiesLog = false
     var isDegraded = false
     /// Says until when a recent restore knows the site.
@@ -282,8 +306,12 @@ struct BackupsView: FramedView {
     var risk: String
     /// Whether the last backup is gone.
     var isLost = false
-    /// Whether no server can tell if the last backup still exists.
-    var isUnchecked = false
+    var isByHand = false
+    /// Whether these problems are in the list, and wait for an admin to accept them.
+    var isRolledBack = false
+    var mayAcceptDisk = false
+    var hasOthers = false
+    var others: [Other] = []
     var store: Store?
     var hasBackups = false
     /// The newest first.

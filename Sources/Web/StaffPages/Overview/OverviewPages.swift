@@ -34,14 +34,14 @@ struct OverviewPages: PageArea {
         let say = viewer.say
         // Most lines need a leader. Without one, the problems matter all the more.
         let hasLeader = await cluster.hasLeader()
-        let backup = hasLeader ? try await backups.last() : nil
+        let health = hasLeader ? try await backups.currentHealth() : nil
         let status = await statusWithFacts()
         var view = OverviewView(
             frame: await frames.frame(say("Administration"), at: "/admin", viewer),
             tabs: adminTabs.tabs(.overview, viewer), problem: outcome.problem,
             siteProblems: status.siteProblems.map { ProblemView($0, isDemo: false, say) })
-        guard hasLeader else { return .page(view, template: "admin", status: outcome.status) }
-        view.lines = try await lines(status, backup, for: user, say)
+        guard let health else { return .page(view, template: "admin", status: outcome.status) }
+        view.lines = try await lines(status, health, for: user, say)
         view.guide = try await guide.view(user, say)
         if let interruption = await federation.interruption() {
             let state = interruption == .copy ? say("Paused") : say("Interrupted")
@@ -51,14 +51,15 @@ struct OverviewPages: PageArea {
         return .page(view, template: "admin", status: outcome.status)
     }
 
-    private func lines(_ status: ClusterStatus, _ backup: Backup?, for user: SignedInUser, _ say: Language) async throws
+    private func lines(_ status: ClusterStatus, _ health: BackupHealth, for user: SignedInUser, _ say: Language)
+        async throws
         -> [OverviewView.Line]
     {
         let (now, found) = (clock.now, status.siteProblems)
         func has(_ kinds: SiteProblem.Kind...) -> Bool { found.contains { kinds.contains($0.kind) } }
         let accounts = site.counts(now: now).accounts
-        let age = BackupAge(backup, try await backups.plan(), now: now)
-        let last = try await site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
+        let age = BackupAge(health.last, health.plan, now: now)
+        let last = health.isLost ? say("The last backup is gone") : age.label(say)
         let undone = try await restoring.undoneActions().count
         let (reports, rule) = (moderation.openReports(for: user), try await self.accounts.signUpRule())
         let answering = status.members.count(where: \.isReachable)
@@ -72,7 +73,9 @@ struct OverviewPages: PageArea {
             .init(AdminPage.invitations.rawValue, say("Sign-ups"), rule.label(say)),
             .init("/cluster", say("Servers"), servers, isWarning: !isComplete),
             .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: has(.diskSpace)),
-            .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: has(.backupOld, .backupFailed)),
+            .init(
+                AdminPage.backups.rawValue, say("Last backup"), last,
+                isWarning: found.contains { $0.kind.concernsBackups }),
         ]
         if let obstacle = await pictures.checkVideo() {
             lines.append(.init(AdminPage.storage.rawValue, say("Video"), say(obstacle.phrase), isWarning: true))

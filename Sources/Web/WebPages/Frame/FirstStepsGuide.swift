@@ -81,7 +81,7 @@ package struct FirstStepsGuide: PagePart {
         case .mail: !mail.isOn
         case .people: self.site.counts(now: clock.now).accounts < 2
         case .servers: status.members.count < 3 || status.members.contains { !$0.isReachable }
-        case .backup: try await backups.last() == nil
+        case .backup: try await backups.currentHealth().last == nil
         }
     }
 }

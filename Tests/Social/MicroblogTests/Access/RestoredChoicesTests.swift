@@ -32,6 +32,7 @@ struct RestoredChoicesTests {
         "counts only beside the tuples that it followed": ["closed topic"],
         "informs the moderators": ["reports", "assigned", "former-follower", "refused post"],
         "concerns only the servers' work": [
+            "accepted risk", "backup place",
             "backup plan", "backup problem", "blocklist part", "certificate", "certificate expires",
             "certificate order", "failed mail", "first step", "found backups", "heard", "host", "key handover",
             "leases removed",

@@ -92,7 +92,7 @@ struct ProblemHistoryTests {
         var watcher = Watcher()
         watcher.watch(for: 600) {
             $0.fail(.diskHasRoom, at: "c")
-            $0.site?.missingBackup = .gone
+            $0.site?.backups.missing = .gone
         }
         watcher.watch(for: 600) { $0.site = nil }
         watcher.watch(for: 600) { $0.kill("c") }
@@ -114,7 +114,7 @@ struct ProblemHistoryTests {
 
     @Test("and a pause of this process does not count as a time without it") func standstill() {
         var watcher = Watcher()
-        watcher.watch(for: 600) { $0.site?.missingBackup = .gone }
+        watcher.watch(for: 600) { $0.site?.backups.missing = .gone }
         watcher.seconds += 600
         watcher.history.noteStandstill(at: .seconds(watcher.seconds))
         watcher.watch(for: 600)

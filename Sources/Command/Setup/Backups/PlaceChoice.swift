@@ -1,7 +1,7 @@
 import Foundation
 
 /// The folder or bucket for a server's backups, as its settings name it.
-struct BackupPlace: Equatable {
+struct PlaceChoice: Equatable {
     private static let ofBucket: [Setting] = [.backupStore, .objectStoreRegion, .objectStoreKey, .objectStoreKeyFile]
 
     /// Either `backups`, or `backup-store` with its region and key.
@@ -59,6 +59,6 @@ struct BackupPlace: Equatable {
         if named[.objectStoreRegion] == nil, let region = Setting.objectStoreRegion.standard {
             named[.objectStoreRegion] = SettingValue(text: region, source: .standard)
         }
-        return try await !ServePlan.backups(Settings(named, from: ""), "").location.backups().isEmpty
+        return try await !ServePlan.backups(Settings(named, from: ""), "").place.backups().isEmpty
     }
 }

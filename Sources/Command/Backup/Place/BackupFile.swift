@@ -1,15 +1,20 @@
 import Foundation
 import Glibc
+import Synchronization
 import WriteAheadLog
 
 /// A backup file that only its owner can read. It gets its name when it is complete and durable. An interrupted backup
 /// therefore leaves no file that looks complete.
-final class BackupFile {
+final class BackupFile: Sendable {
     private let target: String
-    private var handle: FileHandle?
-    private var temporary: String { target + ".tmp" }
+    private let temporary: String
+    private let file = Mutex<FileHandle?>(nil)
 
-    init(_ target: String) { self.target = target }
+    /// - Parameter isShared: whether another server may write the same file at once.
+    init(_ target: String, isShared: Bool = false) {
+        self.target = target
+        temporary = target + (isShared ? ".\(UInt64.random(in: 0 ... .max)).tmp" : ".tmp")
+    }
 
     private static let pieceBytes = 1 << 20
 
@@ -34,21 +39,19 @@ final class BackupFile {
         guard descriptor >= 0 else {
             throw CLIError(.failed, "\(target) cannot be made: \(String(cString: strerror(errno)))")
         }
-        handle = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
+        file.withLock { $0 = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true) }
     }
 
     func append(_ bytes: [UInt8]) throws(CLIError) {
         do {
-            try handle?.write(contentsOf: Data(bytes))
+            try file.withLock { try $0?.write(contentsOf: Data(bytes)) }
         } catch {
             throw CLIError(.failed, "\(target) cannot be written: \(error.localizedDescription)")
         }
     }
 
     func finish() throws {
-        try handle?.synchronize()
-        try handle?.close()
-        handle = nil
+        try file.withLock { try $0.take()?.synchronize() }
         do throws(SnapshotRestorationError) {
             _ = try SnapshotRestoration(temporary, files: PosixFileSystem()).verify()
         } catch {
@@ -59,8 +62,7 @@ final class BackupFile {
     }
 
     func discard() {
-        try? handle?.close()
-        handle = nil
+        file.withLock { $0 = nil }
         unlink(temporary)
     }
 }
