@@ -1,6 +1,7 @@
 """What people do in several scenes."""
 
 import struct
+import time
 import zlib
 
 from servers import Server, wait_until
@@ -42,14 +43,28 @@ def begin_backup(site: Site) -> None:
 
 
 def back_up(site: Site) -> None:
+    """Also waits for the trial restore, whatever its result."""
     before = last_backup(site)
+    # A backup in the same second would get the same name, and replace the other one.
+    time.sleep(1)
     begin_backup(site)
     wait_until(lambda: last_backup(site) > before, "the backup is made", pause=1)
+    wait_until(lambda: "Refresh" not in site.admin.get("/admin/backups").headers, "the trial restore ends", pause=1)
+
+
+def accept_risk(site: Site, button: str) -> None:
+    site.admin.open("/admin/backups")
+    site.admin.press(button)
 
 
 def last_backup(site: Site) -> float:
     """Seconds since 1970; 0 if there is none."""
     return site.metrics().get("starling_last_backup_timestamp_seconds", 0)
+
+
+def last_trial(site: Site) -> float:
+    """When a trial restore last succeeded, in seconds since 1970; 0 if none has."""
+    return site.metrics().get("starling_last_trial_restore_timestamp_seconds", 0)
 
 
 def check(server: Server, path: str) -> str:

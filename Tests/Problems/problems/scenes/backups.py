@@ -1,13 +1,59 @@
-"""Backups that fail or are missing, and a restore."""
+"""Backups that fail, are damaged or are missing, a rollback, and a restore."""
+
+import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
 
 from disk import Effect
+from servers import wait_until
 
-from ..actions import back_up, begin_backup, write
-from ..alarms import Alarms
+from ..actions import accept_risk, back_up, begin_backup, last_trial, post_picture, write
+from ..alarms import Alarms, require
 from ..scene import scene
 from ..site import Site
 
 DAY = 86_400
+
+
+def open_with_folder(site: Site) -> Path:
+    """Returns the folder that all servers share, once its first backup has passed its trial."""
+    site.open("--backups", backups := site.folder / "backups")
+    wait_until(lambda: last_trial(site), "the first trial restore succeeds", pause=1)
+    return backups
+
+
+def write_and_copy(site: Site, backups: Path) -> list[Path]:
+    """Returns the pieces of the copied log that have the new entry. Their names have the last and the first index."""
+    require(write(site), "a write was refused")
+    index = site.metrics()["starling_log_last_index"]
+
+    def pieces() -> list[Path]:
+        named = [(file, file.name.split("-")) for file in backups.glob("copied-log/*.log")]
+        return [file for file, parts in named if int(parts[4]) <= index <= int(parts[3])]
+
+    wait_until(pieces, "the write is copied")
+    return pieces()
+
+
+def flip_bit(file: Path) -> None:
+    content = bytearray(file.read_bytes())
+    content[len(content) // 2] ^= 1
+    file.write_bytes(content)
+
+
+@contextmanager
+def failed_trial(site: Site, alarms: Alarms, reason: str) -> Iterator[None]:
+    """The block causes a trial that must fail. The page must give the reason, and a new backup must repair the fault."""
+    tried = last_trial(site)
+    with alarms.fault("backup-trial"):
+        yield
+    site.admin.open("/admin/backups")
+    site.admin.expect(reason)
+    require(last_trial(site) == tried, "the metric counts a trial that has failed")
+    with alarms.repair():
+        back_up(site)
+    require(last_trial(site) > tried, "the metric lacks the trial that has succeeded")
 
 
 @scene("backup-failed", part="quick")
@@ -44,6 +90,78 @@ def no_backup(site: Site, alarms: Alarms) -> None:
         site.move_clocks(9 * DAY)
     with alarms.repair():
         back_up(site)
+
+
+@scene("backup-trial")
+def damaged_backup(site: Site, alarms: Alarms) -> None:
+    """Any of the servers may make the night's backup."""
+    (yesterdays,) = open_with_folder(site).glob("*.snapshot")
+    with failed_trial(site, alarms, f"the backup {yesterdays.name} cannot be used"):
+        flip_bit(yesterdays)
+        site.move_clocks(DAY)
+
+
+@scene("backup-trial")
+def damaged_log(site: Site, alarms: Alarms) -> None:
+    """One server finds the damage, and another one repeats the trial in the same folder."""
+    backups = open_with_folder(site)
+    pieces = write_and_copy(site, backups)
+    write_and_copy(site, backups)
+    with failed_trial(site, alarms, "the log does not lead from"):
+        for piece in pieces:
+            flip_bit(piece)
+        site.admin.server = site.servers["b"]
+        back_up(site)
+        site.admin.server = site.servers["a"]
+
+
+@scene("backup-trial")
+def damaged_picture(site: Site, alarms: Alarms) -> None:
+    site.open()
+    post_picture(site)
+    back_up(site)
+    picture = min(site.servers["a"].data.glob("backups/pictures/??/*"))
+    content = picture.read_bytes()
+    with failed_trial(site, alarms, "of which 1 could be saved again"):
+        flip_bit(picture)
+        back_up(site)
+    require(picture.read_bytes() == content, "the picture is still damaged")
+
+
+@scene("backup-same-disk")
+def same_disk(site: Site, alarms: Alarms) -> None:
+    site.plan("single", ["a"])
+    site.open()
+    with alarms.fault("backup-same-disk"):
+        back_up(site)
+    with alarms.repair():
+        accept_risk(site, "Accept this risk")
+    back_up(site)
+    alarms.expect_none_listed()
+
+
+@scene("rolled-back")
+def rollback(site: Site, alarms: Alarms) -> None:
+    """A hoster puts all machines back to their images. The backups are elsewhere."""
+
+    def start() -> None:
+        site.start(*site.servers)
+        site.cluster.wait()
+
+    backups, images = open_with_folder(site), site.folder / "images"
+    site.cluster.stop()
+    for name, server in site.servers.items():
+        shutil.copytree(server.data, images / name)
+    start()
+    write_and_copy(site, backups)
+    with alarms.fault("rolled-back"):
+        site.cluster.kill()
+        for name, server in site.servers.items():
+            shutil.rmtree(server.data)
+            (images / name).rename(server.data)
+        start()
+    with alarms.repair():
+        accept_risk(site, "Go on from this state")
 
 
 @scene("site-closed")

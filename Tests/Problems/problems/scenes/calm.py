@@ -5,7 +5,7 @@ import time
 
 from servers import Program, wait_until
 
-from ..actions import last_backup, post_picture
+from ..actions import last_backup, last_trial, post_picture
 from ..alarms import Alarms, require
 from ..readiness import staying_ready
 from ..scene import scene
@@ -30,9 +30,9 @@ def use(site: Site, seconds: float) -> None:
 def use_until_backup(site: Site, after: float) -> None:
     def is_made() -> bool:
         use(site, 2)
-        return last_backup(site) > after
+        return last_trial(site) >= last_backup(site) > after
 
-    wait_until(is_made, "the nightly backup is made")
+    wait_until(is_made, "the nightly backup is made, and passes its trial")
 
 
 @scene(part="quick")
