@@ -54,8 +54,11 @@ class Admin:
     def open_site(self, server: Server) -> bool:
         return self.submit(server, "/admin/backups", "/admin/backups/reopen")
 
+    def is_told(self, server: Server, words: str) -> bool:
+        return words in self.browser(server).request("GET", "/admin/backups").text
+
     def is_warned_of_copy(self, server: Server) -> bool:
-        return "The latest changes are not copied" in self.browser(server).request("GET", "/admin/backups").text
+        return self.is_told(server, "The latest changes are not copied")
 
     def begin_backup(self, server: Server) -> bool:
         return self.submit(server, "/admin/backups", "/admin/backups/make")

@@ -51,7 +51,10 @@ static bool intercept(const char *operation, const char *path) {
     const char *rest = path + strlen(directory);
     if (*rest && *rest != '/') return false;
     char line[PATH_MAX + 32];
-    int length = snprintf(line, sizeof line, "%s %.*s\n", operation, PATH_MAX, *rest ? rest + 1 : ".");
+    const char *name = rest[0] && rest[1] ? rest + 1 : ".";
+    // A folder has the same name with and without a final slash.
+    int count = strnlen(name, PATH_MAX);
+    int length = snprintf(line, sizeof line, "%s %.*s\n", operation, count - (name[count - 1] == '/'), name);
     syscall(SYS_write, trace, line, length);
     line[length - 1] = 0;
 

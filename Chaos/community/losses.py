@@ -1,20 +1,22 @@
-"""The scenes in which a site loses all its disks. Only the folder of the backups is left, which all servers share."""
+"""The scenes in which a site loses all its disks. Only one folder of backups is left, which all servers share in most scenes."""
 
+import re
 import shutil
 import threading
 import time
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import partial
+from pathlib import Path
 
 from admin import Admin
 from cluster import Cluster
-from copied_log import Piece, await_copy, pieces
+from copied_log import Piece, await_copy, copies_of, flip_bit, lasting_files, pieces
 from event import Event
 from members import Members
 from model import Violation
 from points import Loss
-from restoring import awaits_admin, check_closed, restore_by_command, restore_on_page
+from restoring import awaits_admin, check_closed, inspect, restore_by_command, restore_on_page
 from server_process import SETTINGS, SHORT_LOG, Build, Server
 from servers import Program
 from servers.clock import Clock
@@ -22,9 +24,13 @@ from writers import Writers
 
 # A restore may lose the changes of so many seconds.
 MOST_LOST = 15
+# The limit if no server must take over the copy from another one.
+MOST_LOST_WITHOUT_TAKEOVER = 5
 # A restored site opens by itself only if the copy is less than an hour old.
 STALE_SECONDS = 2 * 3600
 GAP_REPORT = "The copied log has a gap or is damaged"
+# Nightly backups begin at 03:00 local time, and the last of three servers has its turn at 03:20.
+HOUR_BEFORE_NIGHT, SECONDS_UNTIL_NIGHT, NOON = 1, 2 * 3600, 12
 
 
 class Losses:
@@ -35,6 +41,12 @@ class Losses:
         self.backups = self.folder / "backups"
         self.running = ExitStack()
         self.lost_seconds: list[float] = []
+        self.most_lost = MOST_LOST_WITHOUT_TAKEOVER if plan.scene == "own-folders" else MOST_LOST
+        # The servers that do not use the folder that is left.
+        self.other_folders: dict[Server, Path] = {}
+        if plan.scene == "own-folders":
+            survivor = self.dice.choice(self.cluster.others(self.first))
+            self.other_folders = {server: self.folder / f"backups-{server.name}" for server in self.cluster.others(survivor)}
 
     @property
     def cluster(self) -> Cluster:
@@ -54,11 +66,15 @@ class Losses:
             "behind": self.behind,
             "stale": self.stale,
             "gap": partial(self.spoil, lambda piece: piece.path.unlink()),
-            "damage": partial(self.spoil, self.flip_bit),
+            "damage": partial(self.spoil, partial(flip_bit, dice=self.dice)),
             "second": self.second,
+            "rolled-back": self.rolled_back,
+            "found-damage": self.found_damage,
+            "own-folders": self.own_folders,
             "upgrade": self.upgrade,
         }
         with self.running, self.watch.recording():
+            self.set_local_hour(HOUR_BEFORE_NIGHT if self.plan.scene == "found-damage" else NOON)
             self.start(self.cluster)
             self.cluster.await_ready()
             self.watch.until("a backup begins", partial(self.admin.begin_backup, self.first))
@@ -71,6 +87,10 @@ class Losses:
             self.writers.insist(self.post_keepsake)
             scenes[self.plan.scene]()
         return self.lost_seconds
+
+    def set_local_hour(self, hour: int) -> None:
+        """Chooses a time zone, so that no scene depends on the time of day."""
+        self.cluster.plain.program.environment["TZ"] = f"UTC+{(time.gmtime().tm_hour - hour) % 24}"
 
     def post_keepsake(self, server: Server) -> bool:
         if not self.writers.post(server, has_picture=True):
@@ -131,38 +151,96 @@ class Losses:
 
     def spoil(self, harm: Callable[[Piece], None]) -> None:
         """A piece in the middle of the copied log is harmed. Each piece before it must be replayed, and none after it."""
-        await_copy(self.first, self.backups)
-        known = len(pieces(self.backups))
-        self.members.change_until(lambda: len(pieces(self.backups)) >= known + 4)
-        self.members.change_each_kind()
-        await_copy(self.first, self.backups)
+        before, harmed = self.middle_pieces()
         self.lose_disks()
-        before, harmed = pieces(self.backups)[known + self.dice.randrange(2) :][:2]
-        harm(harmed)
+        for piece in copies_of(harmed, self.backups):
+            harm(piece)
         cluster = self.new_cluster()
         self.check_report(restore_by_command(cluster, self.backups), has_gap=True)
         self.start(cluster)
         self.check(before.time, opening=lambda: cluster.plain.operate("admin", "reopen"))
 
-    def flip_bit(self, piece: Piece) -> None:
-        content = bytearray(piece.path.read_bytes())
-        content[self.dice.randrange(len(content))] ^= 1 << self.dice.randrange(8)
-        piece.path.write_bytes(content)
+    def middle_pieces(self) -> list[Piece]:
+        """Makes changes, and returns two consecutive pieces of their copy. A change of each kind follows these."""
+        await_copy(self.first, self.backups)
+        known = len(pieces(self.backups))
+        self.members.change_until(lambda: len(pieces(self.backups)) >= known + 4)
+        self.members.change_each_kind()
+        await_copy(self.first, self.backups)
+        return pieces(self.backups)[known + self.dice.randrange(2) :][:2]
+
+    def found_damage(self) -> None:
+        """`snapshot inspect` and the night's trial must find a bad bit in the copied log. That night's backup makes it harmless."""
+        clock = Clock(self.cluster.plain.program)
+        self.first.restart_cleanly()
+        self.cluster.await_ready()
+        _, harmed = self.middle_pieces()
+        if problems := inspect(self.cluster, self.backups):
+            raise Violation(f"the copy is sound, but its inspection finds {problems}")
+        for piece in (damaged := copies_of(harmed, self.backups)):
+            flip_bit(piece, self.dice)
+        if harmed.path.name not in str(problems := inspect(self.cluster, self.backups)):
+            raise Violation(f"{harmed.path.name} is damaged, but the inspection finds {problems}")
+        clock.move(SECONDS_UNTIL_NIGHT)
+        self.watch.until("the night's trial fails", partial(self.admin.is_told, self.first, "The trial restore has failed"))
+        if not any(self.admin.is_told(self.first, piece.path.name) for piece in damaged):
+            raise Violation(f"the night's trial has failed, but the page does not name {harmed.path.name}")
+        due, cluster = self.change_and_lose(), self.new_cluster()
+        Clock(cluster.plain.program).move(SECONDS_UNTIL_NIGHT)
+        self.restore(due, cluster)
+
+    def rolled_back(self) -> None:
+        """A hoster puts the server back to an image, and members go on there. The restore must have their history."""
+        server, image = self.first, self.folder / "image"
+        self.members.change_for(3)
+        server.kill()
+        shutil.copytree(server.data, image)
+        due = time.time()
+        server.start()
+        self.members.change_each_kind()
+        self.members.change_for(3)
+        await_copy(server, self.backups)
+        self.lose_disks()
+        abandoned = lasting_files(self.backups)
+        image.rename(server.data)
+        self.community.floors.clear()
+        server.start()
+        self.check(due)
+        self.watch.until("the admin is told of the rollback", partial(self.admin.is_told, server, "put back to an earlier state"))
+        self.watch.until("the new history has a backup", lambda: set(self.backups.glob("*.snapshot")) - abandoned.keys())
+        due = self.change_and_lose()
+        self.check_unchanged(abandoned, may_be_deleted=False)
+        self.restore(due)
+
+    def own_folders(self) -> None:
+        """Each server has a folder of its own. The admin has made a backup only at the first one, whose folder is lost."""
+        for server in self.cluster.servers:
+            self.watch.until(f"{server.name} tries a backup of its own", partial(self.has_passed_trial, server))
+        # A server that follows others in turn first waits for them to copy.
+        self.members.change_for(MOST_LOST)
+        due = self.change_and_lose()
+        for folder in self.other_folders.values():
+            if problems := inspect(self.cluster, folder):
+                self.watch.report(f"the inspection of {folder.name} finds {problems}")
+            shutil.rmtree(folder)
+        self.restore(due)
+
+    def has_passed_trial(self, server: Server) -> bool:
+        return bool(re.search(r"the trial restore of .* has succeeded", server.log()))
 
     def second(self) -> None:
         """The restored site is lost, too. Then the admin prefers the first history after all. All sites have the same plan file."""
         due = self.change_and_lose()
-        files = {path: path.read_bytes() for path in (*self.backups.glob("*.snapshot"), *self.backups.glob("copied-log/*"))}
+        files = lasting_files(self.backups)
         first_end = self.restore(due)
         due = self.change_and_lose()
         self.start(self.new_cluster())
         restore_on_page(self.first)
         self.check(due)
         self.lose_disks()
-        if changed := [str(path) for path, content in files.items() if path.exists() and path.read_bytes() != content]:
-            raise Violation(f"a later history has overwritten {changed}")
+        self.check_unchanged(files, may_be_deleted=True)
         # With the later histories beside it, the restore would repeat their deletions, which is no prefix.
-        for path in {*self.backups.glob("*.snapshot"), *self.backups.glob("copied-log/*")} - files.keys():
+        for path in lasting_files(self.backups).keys() - files.keys():
             path.unlink()
         self.model.lose_after(first_end)
         cluster = self.new_cluster()
@@ -196,7 +274,7 @@ class Losses:
         Returns the time before which no acknowledged change may be lost.
         """
         self.members.change_each_kind()
-        seconds, is_lost, times = MOST_LOST + self.dice.uniform(0, 2), threading.Event(), []
+        seconds, is_lost, times = self.most_lost + self.dice.uniform(0, 2), threading.Event(), []
 
         def lose() -> None:
             self.watch.sleep(seconds)
@@ -206,7 +284,7 @@ class Losses:
 
         self.watch.spawn(lose)
         self.members.change_until(is_lost.is_set)
-        return times[0] - MOST_LOST
+        return times[0] - self.most_lost
 
     def lose_disks(self) -> None:
         self.cluster.kill()
@@ -224,15 +302,21 @@ class Losses:
 
     def start(self, cluster: Cluster) -> None:
         for server in cluster.servers:
-            server.settings = [*SETTINGS, *(SHORT_LOG if self.plan.scene == "behind" else []), "--backups", str(self.backups)]
+            folder = self.other_folders.get(server, self.backups)
+            server.settings = [*SETTINGS, *(SHORT_LOG if self.plan.scene == "behind" else []), "--backups", str(folder)]
         self.writers.cluster = self.running.enter_context(cluster)
         self.community.floors.clear()
 
-    def restore(self, due: float) -> int:
-        cluster = self.new_cluster()
+    def restore(self, due: float, cluster: Cluster | None = None) -> int:
+        cluster = cluster or self.new_cluster()
         self.check_report(restore_by_command(cluster, self.backups), has_gap=False)
         self.start(cluster)
         return self.check(due)
+
+    def check_unchanged(self, files: dict[Path, bytes], may_be_deleted: bool) -> None:
+        now = (files if may_be_deleted else {}) | lasting_files(self.backups)
+        if changed := [str(path) for path, content in files.items() if now.get(path) != content]:
+            raise Violation(f"a later history has overwritten or deleted {changed}")
 
     def check_report(self, report: str, has_gap: bool) -> None:
         if "The restore knows the site until" not in report or (GAP_REPORT in report) != has_gap:

@@ -28,6 +28,7 @@ FILES = {
     "picture-folder": "blobs/??",
     "backup": "backups/starling-*.snapshot",
     "new-backup": "backups/starling-*.tmp",
+    "backup-index": "backups/starling-*.index",
     "backup-folder": "backups",
     "backup-picture": "backups/pictures/??/*",
     "copied-log": "backups/copied-log/*.log",
@@ -59,6 +60,7 @@ OPERATIONS = {
         "full-snapshot": "write*3 rename read*3",
         "new-backup": "write*2 sync",
         "backup": "rename stat*6 read*6 remove",
+        "backup-index": "rename remove",
         "backup-folder": "list*4",
         "backup-picture": "write read*3",
         "copied-log": "remove",
@@ -138,7 +140,19 @@ class Plan:
 
 
 # The scenes that end with the loss of all disks, and their numbers of servers.
-LOSSES = {"new-leader": 3, "paused-copier": 3, "behind": 1, "stale": 1, "gap": 1, "damage": 1, "second": 1, "upgrade": 3}
+LOSSES = {
+    "new-leader": 3,
+    "paused-copier": 3,
+    "behind": 1,
+    "stale": 1,
+    "gap": 1,
+    "damage": 1,
+    "second": 1,
+    "rolled-back": 1,
+    "found-damage": 1,
+    "own-folders": 3,
+    "upgrade": 3,
+}
 LOSS_PART = "losses"
 
 

@@ -1,5 +1,6 @@
-"""The two ways to restore a site, as the manual describes them."""
+"""The two ways to restore a site, and the trial restore, as the manual describes them."""
 
+import json
 import re
 from pathlib import Path
 
@@ -20,6 +21,15 @@ def restore_by_command(cluster: Cluster, source: Path, *options: str) -> str:
     if result.returncode:
         raise Violation(f"the restore of {source} ended with status {result.returncode}: {result.stderr.strip()}")
     return result.stdout + result.stderr
+
+
+def inspect(cluster: Cluster, source: Path) -> list[str]:
+    """Returns the problems that a trial restore finds."""
+    result = cluster.plain.program.run("operator", "snapshot", "inspect", source, "--json", "--scratch", cluster.folder)
+    problems: list[str] = json.loads(result.stdout)["problems"] if result.stdout else []
+    if result.returncode != (1 if problems else 0):
+        raise Violation(f"the inspection of {source} ended with status {result.returncode}: {result.stdout}{result.stderr}")
+    return problems
 
 
 def restore_on_page(server: Server) -> None:
