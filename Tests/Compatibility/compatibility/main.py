@@ -15,6 +15,7 @@ from . import (
     killed_workers,
     library,
     metrics,
+    old_bucket,
     old_readers,
     packages,
     recorded,
@@ -119,7 +120,8 @@ def run():
         parser.error("name the starling program")
     # A script's background process ignores Ctrl-C, and all programs that are started here would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    upgrades = [make(arguments.program, old) for old in arguments.old_program or [] for make in (upgrade_check, readers_check)]
+    makers = (upgrade_check, readers_check, bucket_check)
+    upgrades = [make(arguments.program, old) for old in arguments.old_program or [] for make in makers]
     kills = [kill_check(arguments.program)] if arguments.killed_workers else []
     checks = upgrades or kills or recorded_checks(arguments.program, arguments.modules)
     chosen = [check for check in checks if arguments.only in check.file and arguments.part in (None, part_of(check))]
@@ -176,6 +178,15 @@ def readers_check(path, old):
         f"Each kind of post of {old} keeps its readers, and reaches no further Home",
         "old readers",
         lambda folder: old_readers.check(program_in(folder, path, "new"), program_in(folder, old, "old"), f"{folder}/site"),
+    )
+
+
+def bucket_check(path, old):
+    """Returns the check of backups in a bucket."""
+    return Check(
+        f"The bucket of {old} is restored with all posts and pictures, and an upgraded server goes on in it",
+        "old bucket",
+        lambda folder: old_bucket.check(program_in(folder, path, "new"), program_in(folder, old, "old"), folder),
     )
 
 
