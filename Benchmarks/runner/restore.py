@@ -19,6 +19,7 @@ import bars
 import large_steps
 import machine
 import report
+import restore_trial
 import wrk
 from cluster import Cluster
 from failure import Failure
@@ -31,10 +32,11 @@ from report import Figure, exit_status, figures_table, footer, missed_rows, tabl
 from restore_site import FIRST, PATIENCE, await_copy, back_up, public_posts, restore, url_of
 from servers import NAMES
 
-DESCRIPTION = """Measures three things. loss: the seconds of acknowledged posts that a restore lacks after all servers were killed. cost:
+DESCRIPTION = """Measures four things. loss: the seconds of acknowledged posts that a restore lacks after all servers were killed. cost:
 the servers' processor time for a post with backups on, in turn with the program in --before. replay: the restore of a large site with a
-day of copied log, in turn with that of its backup alone."""
-PARTS = ("loss", "cost", "replay")
+day of copied log, in turn with that of its backup alone. trial: the next backup of that site, its trial restore, and what a member waits
+meanwhile."""
+PARTS = ("loss", "cost", "replay", "trial")
 BEFORE, AFTER, ALONE, REPLAYED = "before", "after", "the backup alone", "with the log"
 MOST_LOST_SECONDS, MOST_COST, MOST_REPLAY = 15, 1.05, 2
 # Longer than the pause between two copies, so that the processor time includes the copy of the last posts.
@@ -171,11 +173,15 @@ def replay(options: argparse.Namespace, processes: Processes, work: Path, series
     add_day(site, options.later)
     await_copy(cluster, backups)
     expected = {ALONE: posts, REPLAYED: posts + options.later}
-    cluster.kill([FIRST])
     if len(list(backups.glob("*.snapshot"))) != 1:
         raise Failure("the server has made another backup, so a restore would not replay the whole day")
-    for repeat in range(options.restores):
-        for side, folder in ((ALONE, alone), (REPLAYED, backups))[:: -1 if repeat % 2 else 1]:
+    shutil.copytree(backups, with_log := work / "with-log", copy_function=os.link, ignore=shutil.ignore_patterns("*.tmp"))
+    if "trial" in options.only:
+        for side, values in restore_trial.measure(site, backups).items():
+            note(series, side, values, say)
+    cluster.kill([FIRST])
+    for repeat in range(options.restores if "replay" in options.only else 0):
+        for side, folder in ((ALONE, alone), (REPLAYED, with_log))[:: -1 if repeat % 2 else 1]:
             # Without a log, the site waits for its admin.
             restored = restore(cluster, folder, work / f"{folder.name}-{repeat}", cookies if side == ALONE else None)
             if restored.public_posts != expected[side]:
@@ -208,7 +214,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         for side in list(programs)[:: -1 if number % 2 else 1]:
             site = small_site(options, processes, work / f"{side}-{number}", programs[side], say)
             note(page["series"], side, cost(site, options.seconds, copies_log=side == AFTER), say)
-    if "replay" in options.only:
+    if {"replay", "trial"} & set(options.only):
         replay(options, processes, work, page["series"], say)
     say("\n".join(figures_table(figures(page))))
     say(f"written: {write(page, options.out)}")
