@@ -206,7 +206,11 @@ private final class Site {
     func install() async throws {
         try await launchAll()
         _ = try await browse("/setup", ["secret=the secret", "name=ann", Self.password])
-        try await run(["admin", "sign-up", "open"])
+        // Today's commands wait for the upgrade of such an old site.
+        let opened = try await Program.run(
+            at: try #require(program), ["admin", "sign-up", "open"], in: cluster.directory,
+            environment: cluster.environment(at: ["a"]))
+        try #require(opened.code == 0, "\(opened.errors)")
         _ = try await browse("/signup", ["name=bob", Self.password], as: "bob")
         for name in ["ann", "bob"] { #expect(try await isSignedIn(name)) }
         let key = try await browse("/api/starling/keys", ["name=ann", Self.password], as: "phone")
