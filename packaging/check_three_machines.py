@@ -178,7 +178,7 @@ def set_up_first(manual: Manual, site: Site, machine: Machine) -> list[str]:
     site.require_orders(1)
     (link,) = re.findall(rf"https://{NAME}(/setup\?secret=\S+)", dialogue.text)
     site.admin.submit(link, "/setup", name=ADMIN, password=PASSWORD)
-    site.wait("one server has no problem", lambda: not site.problems())
+    site.wait("one server's only problem is its backups' disk", lambda: [each["kind"] for each in site.problems()] == ["backup-same-disk"])
     said = site.text("/cluster")
     require("Add a machine" in said and PROMISE not in said, f"with one server, /cluster says: {said}")
     return join_lines(dialogue.text)
