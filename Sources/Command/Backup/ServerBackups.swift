@@ -184,6 +184,7 @@ final class ServerBackups: SiteBackups {
             _ = try await server.store.acting(as: .operator).ask(.policy(space: ""), consistency: .linearizable)
             // After a long outage, the events have deleted texts for some more seconds. A backup would keep them for days.
             guard await server.hasOverdueEvents() else { break }
+            // A purge causes no event here.
             try await Task.sleep(for: .milliseconds(500))
         }
         guard let index = await server.saveSnapshot() else {

@@ -208,7 +208,7 @@ package struct DeletedGroups: BlogService {
             + others.subtracting(group.members.names).sorted()
     }
 
-    /// The deletion of their tuples may be under way, and would miss a tuple that moves meanwhile.
+    /// The deletion of their tuples may be in progress, and would miss a tuple that moves meanwhile.
     private func deletedAccounts() async throws -> Set<AccountName> {
         let template = Account.layout.template([.standing: .string(Account.Standing.deleted.rawValue)])
         return Set(try await database.readAll(template, from: BlogSpaces.accounts).compactMap(Account.init).map(\.name))

@@ -47,6 +47,7 @@ final class CountedBackups: SiteBackups {
 
     struct Full: Error, CustomStringConvertible { var description: String { "the disk is full" } }
 
+    /// Polls, so that a test can end the hang by a change of the state, or by cancellation.
     private func wait(while hangs: (State) -> Bool = \.hangs) async throws {
         while state.withLock({ hangs($0) }) { try await Task.sleep(for: .milliseconds(10)) }
     }

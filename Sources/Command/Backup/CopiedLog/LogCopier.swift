@@ -22,7 +22,7 @@ actor LogCopier {
         var checkPause = Duration.seconds(60)
     }
 
-    /// What the place has.
+    /// The end of the copy in the place.
     private struct Progress {
         /// The index of the newest backup, and of the last entry that a restore can reach.
         var (backup, copied): (LogIndex, LogIndex)

@@ -76,7 +76,7 @@ struct PlaceInspection: Sendable {
         }
     }
 
-    /// Such a gap costs no restore of everything, and a server that was away for long leaves one.
+    /// A gap between two backups is no failure, because a restore of everything begins with the newest one.
     private func gaps(in history: SiteHistory?, _ catalog: BackupCatalog) -> [String] {
         let (own, log) = (catalog.items.filter { catalog.history(of: $0) == history }, catalog.log(of: history))
         return zip(own.dropFirst(), own).filter { (log?.chain(after: $0.index).last?.last ?? $0.index) < $1.index }.map
