@@ -52,6 +52,14 @@ public final class OutgoingHTTP: Sendable {
         OutgoingHTTP(reach: .anywhere, limits: limits, agent: agent, authorities: .ofSystem, proxy: nil)
     }
 
+    /// A client for hosts that the operator names, which also trusts a private certificate authority.
+    /// - Parameter authority: in PEM, or empty.
+    package static func trusting(_ authority: String) -> OutgoingHTTP {
+        OutgoingHTTP(
+            reach: .anywhere,
+            authorities: authority.isEmpty ? .ofSystem : TrustedAuthorities(and: Array(authority.utf8)))
+    }
+
     init(
         reach: Reach, limits: Limits = Limits(), agent: String = "Starling", authorities: TrustedAuthorities,
         proxy: OutgoingProxy? = .ofProcess, lookup: NameLookup? = nil

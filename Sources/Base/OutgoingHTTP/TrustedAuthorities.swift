@@ -32,7 +32,7 @@ final class TrustedAuthorities: Sendable {
     /// - Parameters:
     ///   - lists: the first readable file counts. The defaults are those of Debian, older and newer Fedora, and openSUSE.
     ///   - folder: a folder in which OpenSSL finds single certificates when it needs them.
-    ///   - extra: an authority in PEM that is trusted, too. It is only for tests.
+    ///   - extra: an authority in PEM that is trusted, too.
     init(
         lists: [String] = [
             "/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",

@@ -43,4 +43,11 @@ public struct P256PublicKey: Sendable {
     public func isValid(_ signature: [UInt8], of message: [UInt8]) -> Bool {
         OpenSSL.run { key.isValid(signature, of: message) }
     }
+
+    /// - Parameter webSignature: as JSON Web Signatures have it (RFC 7518, 3.4): 32 bytes each of r and s.
+    public func isValid(webSignature: [UInt8], of message: [UInt8]) -> Bool {
+        guard webSignature.count == 2 * Self.numberBytes else { return false }
+        let numbers = [webSignature.prefix(Self.numberBytes), webSignature.suffix(Self.numberBytes)]
+        return isValid(DERValue(sequence: numbers.map { DERValue(integer: $0) }).encoded, of: message)
+    }
 }

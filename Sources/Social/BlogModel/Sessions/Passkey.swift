@@ -38,7 +38,7 @@ package struct Passkey: Equatable, Sendable {
     /// The function that checks a signature; nil if the key's algorithm is not supported.
     package var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
         // A key that one algorithm cannot read belongs to another.
-        if let key = try? P256PublicKey(der: publicKey) { return key.isValid }
+        if let key = try? P256PublicKey(der: publicKey) { return key.isValid(_:of:) }
         if let key = try? RSAPublicKey(der: publicKey) { return key.isValid }
         return nil
     }
