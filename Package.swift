@@ -237,6 +237,7 @@ let socialTests = folder(
         exclude: "Samples"),
     tests("RichTextTests", on: "RichText"),
     tests("WebPushTests", on: "TestReceiver", "WebPush"),
+    tests("OpenIDConnectTests", on: "OpenIDConnect", "TestReceiver"),
     tests("AccountArchivesTests", on: "AccountArchives"),
     tests(
         "MicroblogTests", on: "AccountArchives", "IndexFixtures", "MicroblogFixtures", "Repository", "SampleStatus",

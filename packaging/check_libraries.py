@@ -20,7 +20,7 @@ from isolation import run
 # For each library, the beginnings of the names of its tests.
 TESTS = {
     "libcurl": "OutgoingHTTPTests",
-    "libcrypto": "StarlingCryptoTests CertificatesTests WebPushTests",
+    "libcrypto": "StarlingCryptoTests CertificatesTests WebPushTests OpenIDConnectTests",
     "libssl": "PeerTransportTests HTTPConnectionTests",
     "libuv": "StarlingSocketsTests",
     "libzmq": "ZeroMQTests",

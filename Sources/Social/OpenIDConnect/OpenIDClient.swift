@@ -105,7 +105,7 @@ package struct OpenIDClient: Sendable {
     }
 
     /// Checks the claims of a signed ID token (OpenID Connect Core 1.0, 3.1.3.7).
-    private func subject(of token: JSON, nonce: String, now: UInt64) throws(OpenIDFailure) -> String {
+    func subject(of token: JSON, nonce: String, now: UInt64) throws(OpenIDFailure) -> String {
         func require(_ holds: Bool, _ problem: @autoclosure () -> String) throws(OpenIDFailure) {
             if !holds { throw OpenIDFailure(.invalidToken, "the ID token \(problem())") }
         }

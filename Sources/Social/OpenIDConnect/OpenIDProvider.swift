@@ -70,7 +70,13 @@ package struct OpenIDProvider: Equatable, Sendable {
     ) async throws(OpenIDFailure) -> OpenIDProvider {
         let place = "the discovery document at \(issuer)\(documentPath)"
         let reply = try await transport.reply(from: issuer + documentPath, authority: authority, within: timeout)
-        let document = try OpenIDTransport.object(in: reply, from: place)
+        return try provider(
+            in: OpenIDTransport.object(in: reply, from: place), at: place, of: issuer, authority: authority)
+    }
+
+    static func provider(
+        in document: JSON, at place: String, of issuer: String, authority: String
+    ) throws(OpenIDFailure) -> OpenIDProvider {
         func refusal(_ problem: String) -> OpenIDFailure { OpenIDFailure(.invalidResponse, "\(place) \(problem)") }
         func address(_ name: String) throws(OpenIDFailure) -> String {
             guard let address = document[name]?.asString else {

@@ -50,7 +50,7 @@ public struct FuzzTarget: Sendable {
     public static let all: [FuzzTarget] =
         [
             bytes, consensus, replicas, tuples, machines, clients, logs, servers, gateways, pictures, pages, federation,
-            richText, keys, certificates, http, webSockets, yaml, disks, jobs,
+            richText, keys, certificates, http, webSockets, yaml, disks, jobs, openID,
         ].flatMap { $0 }
 }
 
