@@ -23,7 +23,7 @@ struct AdminCommand: ParsableCommand {
             UserCommand.self, SiteCommand.self, FederationCommand.self, SpamCommand.self, TopicRightsCommand.self,
             AdminGroupCommand.self, InviteCommand.self,
             SignUpCommand.self, AppealCommand.self, AccessCommand.self,
-            AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
+            AnnouncementCommand.self, MailCommand.self, ProviderCommand.self, UsageCommand.self, AuditCommand.self,
             SecondFactorCommand.self, ReplaceSecretsCommand.self, ReopenCommand.self, RebuildIndexCommand.self,
             TokenCommand.self,
             PolicyCommand.self,

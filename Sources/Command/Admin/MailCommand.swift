@@ -15,7 +15,7 @@ struct MailCommand: ParsableCommand {
               starling admin mail test ann@example.org
               starling admin mail status
 
-            With a mail server, people get news, can reset their own password, and moderators hear of reports.
+            With a mail server, people get news, can sign in without a password, and moderators hear of reports.
             """,
         subcommands: [
             MailStatusCommand.self, MailSetCommand.self, MailTestCommand.self, MailClearCommand.self,
@@ -201,7 +201,13 @@ struct MailOffCommand: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        try await OperatorStore.use(connection) { try await $0.mail.turnOff(by: .operator(operatorName)) }
+        let count = try await OperatorStore.use(connection) { microblog in
+            try await microblog.mail.turnOff(by: .operator(operatorName))
+            return try await microblog.mail.dependants()
+        }
         Terminal.line("mail is off")
+        if count > 0 {
+            Terminal.line("members who have no password, and now need a link from an admin to sign in: \(count)")
+        }
     }
 }

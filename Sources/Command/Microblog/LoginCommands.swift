@@ -24,9 +24,10 @@ struct LoginCommand: AsyncParsableCommand {
               starling login alice
               starling login alice < password-file
               starling login alice --web https://starling.example
+              starling login alice --key
 
             This saves an access token that only you can read, and not your password. You can revoke the token on the page \
-            Your account.
+            Your account. If you have no password, create a key in Settings, under Devices, and give --key.
             """)
 
     @OptionGroup var options: WebOptions
@@ -35,7 +36,31 @@ struct LoginCommand: AsyncParsableCommand {
     @Option(help: "A code from your authenticator app, or a recovery code, if you have a second factor.")
     var code: String?
 
+    @Flag(help: "Ask for a key from the page Devices, instead of the password.")
+    var key = false
+
     func run() async throws {
+        let (token, known) = key ? try await enteredKey() : try await newKey()
+        // An address that was found automatically is not saved: its server may be gone the next time.
+        let settings = try options.connection.settings([.web: options.web])
+        _ = try SavedLogin(name: known, token: token, web: settings[.web], servers: settings[.servers]).save()
+        Terminal.line(options.json ? (["name": .string(known)] as JSON).text : "you are \(known) now")
+    }
+
+    private func enteredKey() async throws -> (token: String, name: String) {
+        let token = try Passwords.ask("Key of \(name): ").filter { !$0.isWhitespace }
+        guard !token.isEmpty, token.utf8.count <= 256, token.allSatisfy(\.isASCII) else {
+            throw CLIError(.wrongUsage, "this is no key: create one in Settings, under Devices")
+        }
+        let client = try await WebClient.find(options.connection, options.web, token: token)
+        let owner = try await client.ask("/api/v1/accounts/verify_credentials").member("username") ?? ""
+        guard AccountName(owner).key == AccountName(name).key else {
+            throw CLIError(.notPermitted, "this key belongs to \(owner), not to \(name)")
+        }
+        return (token, owner)
+    }
+
+    private func newKey() async throws -> (token: String, name: String) {
         // Do not use a saved token, because it may have been revoked.
         let client = try await WebClient.find(options.connection, options.web, token: "")
         let password = try Passwords.ask("Password of \(name): ")
@@ -50,10 +75,7 @@ struct LoginCommand: AsyncParsableCommand {
         guard let token = answer.member("token"), let known = answer.member("name") else {
             throw CLIError(.failed, "the server sent no access token")
         }
-        // An address that was found automatically is not saved: its server may be gone the next time.
-        let settings = try options.connection.settings([.web: options.web])
-        _ = try SavedLogin(name: known, token: token, web: settings[.web], servers: settings[.servers]).save()
-        Terminal.line(options.json ? (["name": .string(known)] as JSON).text : "you are \(known) now")
+        return (token, known)
     }
 
     private func requestKey(_ client: WebClient, password: String, code: String?) async throws -> JSON {

@@ -55,7 +55,8 @@ package struct Calendars: BlogService {
         // A calendar would take an empty list for the truth.
         guard index.isServing else { throw BlogError.reading }
         // Digests are compared, so that the time tells nothing about the right code.
-        guard index.read({ $0.accounts.isActive(name) }), let right = try await self.code(of: name),
+        guard index.read({ $0.accounts.isActive(name) && !$0.settings.isPaused(name) }),
+            let right = try await self.code(of: name),
             Secret.digest(code) == Secret.digest(right)
         else { throw BlogError(.notFound, "This calendar address no longer works.") }
         let now = clock.now

@@ -116,7 +116,7 @@ import TupleSpace
         return read { state in
             // The sessions of a suspended user end only a moment after the suspension.
             guard let session = state.accounts.session(for: digest), let account = state.accounts[session.name.key],
-                account.standing == .active
+                account.standing == .active, !state.settings.isPaused(account.name)
             else { return nil }
             RequestScope.note(session: digest)
             let lacksFactor = session.kind == .browser && state.settings.factors.isUnmet(by: account)

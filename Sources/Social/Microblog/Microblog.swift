@@ -1,3 +1,4 @@
+import OpenIDConnect
 import Blobs
 import BlogIndexing
 import BlogStore
@@ -116,6 +117,8 @@ package final class Microblog: Sendable {
         /// Tells how remote instances reach this server. Commands have no endpoint, and do not federate.
         package var endpoint: @Sendable () async -> FederationEndpoint? = { nil }
         package var mail = MailTransport()
+        /// How requests reach the OpenID Connect provider.
+        package var provider = OpenIDTransport()
         /// The screen through which this server passes the commands of programs; nil for commands, and in most tests.
         package var screen: PostScreen?
         /// This server's own keys; nil for commands, and if the servers do not encrypt their messages.
@@ -147,7 +150,8 @@ package final class Microblog: Sendable {
             looseImageLifetime: settings.looseImageLifetime)
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
-            secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
+            secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time),
+            transport: settings.provider)
         let words = SearchIndex(directory: settings.directory, restored: settings.restored?.time, log: log)
         let timelines = TimelineService(
             database: database, words: words, turns: ReadingTurns(large: settings.largeResponses))
@@ -245,6 +249,7 @@ package final class Microblog: Sendable {
             group.addTask { await IrreversibleJobs(self).run() }
             group.addTask { await self.restoring.finishRestore() }
             group.addTask { await self.mail.run() }
+            group.addTask { await self.sessions.leavers.run() }
         }
     }
 

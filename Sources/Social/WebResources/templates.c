@@ -355,6 +355,9 @@ static const unsigned char file_topicitem_mustache[] = {
 static const unsigned char file_topicrights_mustache[] = {
 #embed "Templates/topicrights.mustache"
 };
+static const unsigned char file_waitingaddress_mustache[] = {
+#embed "Templates/waitingaddress.mustache"
+};
 
 const struct web_resource web_templates[] = {
     {"about.mustache", file_about_mustache, sizeof file_about_mustache},
@@ -475,5 +478,6 @@ const struct web_resource web_templates[] = {
     {"token.mustache", file_token_mustache, sizeof file_token_mustache},
     {"topicitem.mustache", file_topicitem_mustache, sizeof file_topicitem_mustache},
     {"topicrights.mustache", file_topicrights_mustache, sizeof file_topicrights_mustache},
+    {"waitingaddress.mustache", file_waitingaddress_mustache, sizeof file_waitingaddress_mustache},
 };
 const size_t web_template_count = sizeof web_templates / sizeof *web_templates;

@@ -28,6 +28,8 @@ package enum VisitorRoutes {
         "GET /api/starling/data", "POST /api/starling/data",
         // The signed link from a member's mail shows one event.
         "GET /events/:id/answer", "POST /events/:id/answer",
+        // The link that confirms an address works in any browser.
+        "GET /account/email/confirm", "POST /account/email/confirm",
         // A secret address gives one member's agenda to their calendar.
         "GET /events/calendar.ics",
         // The form comes back with its text if the author's session has ended.
@@ -37,7 +39,8 @@ package enum VisitorRoutes {
     /// Whether a route also works while a restored site is closed. People can sign in then, but neither sign up nor get anybody's data.
     package static func staysOpen(afterRestore method: HTTPRequest.Method, _ pattern: String) -> Bool {
         let closed = [
-            "/media", "/files", "/proxy", "/signup", "/posts", "/events", "/login/data", "/api/starling/data",
+            "/media", "/files", "/proxy", "/signup", "/posts", "/events", "/login/data", "/login/provider/new",
+            "/account/email", "/api/starling/data",
             "/api/v1/accounts",
         ]
         return contains(method, pattern) && !closed.contains { pattern.hasPrefix($0) }

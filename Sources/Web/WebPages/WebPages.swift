@@ -54,6 +54,7 @@ package enum WebPages {
             SecurityPages(parts: parts),
             DevicePages(parts: parts),
             MailboxPages(parts: parts),
+            AddressConfirmationPages(parts: parts),
             UnsubscribePages(parts: parts),
             PreferencePages(parts: parts),
             FilterPages(parts: parts),
@@ -64,10 +65,14 @@ package enum WebPages {
             // Signing in
             SecondStepPages(parts: parts),
             SignInPages(parts: parts),
+            SignUpPages(parts: parts),
+            IdentityPages(parts: parts),
+            ProviderPages(parts: parts),
+            ArrivalPages(parts: parts),
             InvitedMemberPages(parts: parts),
             AuthorizationPages(parts: parts),
             NewPasswordPages(parts: parts),
-            ForgottenPasswordPages(parts: parts),
+            MailedLinkPages(parts: parts),
             // Moderation
             ReportingPages(parts: parts),
             AppealPages(parts: parts),

@@ -204,7 +204,9 @@ struct DecisionTests {
             let decisions = test.microblog.decisions
             _ = try await test.microblog.accounts.change(
                 "bob", byOperator: "a test", standing: .suspended, reason: "spam")
-            try await decisions.appealSuspension(of: "bob", password: TestMicroblog.password, text: "it was not me")
+            let proof = try await test.microblog.sessions.checkPassword(
+                TestMicroblog.password, of: "bob", evenIfSuspended: true)
+            try await decisions.appealSuspension(by: proof, text: "it was not me")
             let appeal = try #require(try await decisions.openAppeals(for: staff).first)
             #expect(appeal.text == "spam")
             try await decisions.answer(appealOf: appeal.id, isApproved: true, text: "", by: staff)
@@ -245,7 +247,7 @@ struct DecisionTests {
             let accounts = test.microblog.accounts
             func apply(_ name: String) async throws {
                 try await accounts.apply(
-                    Applicant(name: AccountName(name), reason: ""), password: TestMicroblog.password)
+                    Applicant(name: AccountName(name), reason: ""), .password(TestMicroblog.password))
             }
             await expectProblem(.notAllowed) { try await apply("dora") }
             try await accounts.setSignUp(.approval, by: "a test")

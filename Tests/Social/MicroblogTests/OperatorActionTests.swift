@@ -1,5 +1,7 @@
 import BlogIndexing
-import BlogStore
+@testable import BlogSignIn
+import OpenIDConnect
+@testable import BlogStore
 import Federation
 @testable import Microblog
 @testable import MicroblogFixtures
@@ -51,6 +53,37 @@ struct OperatorActionTests {
             #expect(site.blog.index.user(by: site.bob.session.digest) == nil)
             let left = try await site.blog.database.readAll(PersonalRecord.Kind.push.template(), from: BlogSpaces.own)
             #expect(left.isEmpty)
+        }
+    }
+
+    @Test("An operator sets the provider, and turning it off resumes a paused account and its key")
+    func provider() async throws {
+        try await withCommand { command, site in
+            let address = ServedAddress(server: "a", address: "https://blog.example")
+            try await command.database.submit(BlogTransaction([.write(address.fields, to: BlogSpaces.settings)]))
+            let key = try await site.blog.sessions.makeKey(
+                name: "bob", password: TestMicroblog.password, application: "")
+            let provider = OpenIDProvider(
+                issuer: "https://id.example", authorizationEndpoint: "", tokenEndpoint: "", keySetEndpoint: "",
+                userInfoEndpoint: nil, takesSecretInBody: false, scopes: [], authority: "")
+            var settings = ProviderSettings(provider: provider, client: "starling", secret: "a secret")
+            settings.label = "Team"
+            _ = try await command.sessions.provider.set(settings, byOperator: Self.name)
+            try await command.sessions.provider.setDays(30, by: Self.staff)
+            #expect(try await site.blog.sessions.provider.settings()?.days == 30)
+
+            var visit = ProviderVisit(of: "bob", at: command.clock.now)
+            (visit.state, visit.keys) = (.paused, [key.user.session.digest])
+            try await site.blog.database.commit(BlogTransaction(visit.replacement))
+            try await site.blog.sessions.leavers.look()
+            #expect(try await command.database.admin.allTokens().isEmpty)
+            await expectProblem(.notAllowed) { _ = try await site.blog.sessions.user(showing: key.secret) }
+            await expectProblem(.notAllowed) { _ = try await site.test.signIn("bob") }
+
+            try await command.sessions.provider.turnOff(byOperator: Self.name)
+            #expect(try await command.database.admin.allTokens().map(\.digest) == visit.keys)
+            #expect(try await site.blog.sessions.user(showing: key.secret)?.name == "bob")
+            #expect(try await command.mail.dependants() == 0)
         }
     }
 
@@ -121,7 +154,7 @@ struct OperatorActionTests {
             try await accounts.setSignUp(.approval, by: Self.name)
             for name in ["dora", "emil"] as [AccountName] {
                 _ = try await site.blog.accounts.apply(
-                    Applicant(name: name, reason: ""), password: TestMicroblog.password)
+                    Applicant(name: name, reason: ""), .password(TestMicroblog.password))
             }
             let applicants = try await accounts.applicants()
             try #require(applicants.count == 2)

@@ -41,7 +41,8 @@ struct RaceTests {
             }
             // These need the session, too, which ends with the password.
             try await expectRefused(.signedOut, "a cluster's action") {
-                try await blog.sessions.confirm("cluster-remove", about: "b", by: $0, password: $1)
+                try await blog.sessions.identity.allow(
+                    "cluster-remove", about: "b", by: $0, blog.sessions.checkPassword($1, of: "alice"))
             }
             try await expectRefused(.signedOut, "another password") {
                 _ = try await blog.sessions.changePassword(of: $0, from: $1, to: "what a thief would like")

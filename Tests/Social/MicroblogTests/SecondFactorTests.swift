@@ -53,7 +53,7 @@ struct SecondFactorTests {
     func guessing() async throws {
         try await withPasskey { test, bob, _, codes in
             let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
-            let ticket = try await enrolment.begin(for: bob, password: password)
+            let ticket = try await enrolment.begin(for: bob, test.microblog.proof(of: bob))
             let (key, step) = (
                 try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000
             )
@@ -77,7 +77,7 @@ struct SecondFactorTests {
     func codesWorkOnce() async throws {
         try await withPasskey { test, bob, _, codes in
             let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
-            let ticket = try await enrolment.begin(for: bob, password: password)
+            let ticket = try await enrolment.begin(for: bob, test.microblog.proof(of: bob))
             let (key, step) = (
                 try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now.milliseconds / 30_000
             )
@@ -139,7 +139,7 @@ struct SecondFactorTests {
 
     @Test("A ticket is for one account and one password, and expires")
     func tickets() async throws {
-        let text = Ticket(key: [1], at: 0).text
+        let text = Ticket(key: [1], until: .epoch + BlogLimits.ticketLifetime).text
         #expect(throws: BlogError.expiredTicket) { try Ticket(text, key: [1], at: .epoch + BlogLimits.ticketLifetime) }
         try await withPasskey { test, bob, _, _ in
             let (sessions, ticket) = (test.microblog.sessions, try await pending(at: test.microblog).ticket)
@@ -166,7 +166,7 @@ struct SecondFactorTests {
             await #expect(throws: BlogError.self) {
                 try await TestAuthenticator(account: phone.account).register(for: bob, at: blog)
             }
-            _ = try await blog.sessions.enrolment.renewRecoveryCodes(of: bob, password: password)
+            _ = try await blog.sessions.enrolment.renewRecoveryCodes(of: bob, blog.proof(of: bob))
             await #expect(throws: BlogError.wrongCode) { try await use(codes[0], at: blog) }
             _ = try await blog.accounts.change("bob", byOperator: "operator", standing: .suspended)
             await #expect(throws: BlogError.self) { try await phone.signIn(at: blog) }
@@ -187,7 +187,7 @@ struct SecondFactorTests {
             let backup = try await blog.sessions.secondFactors.factors(of: "bob")
             try await use(codes[1], at: blog)
             try await new.register(for: bob, at: blog)
-            try await blog.sessions.enrolment.remove(.passkey(id: stolen.id), of: bob, password: password)
+            try await blog.sessions.enrolment.remove(.passkey(id: stolen.id), of: bob, blog.proof(of: bob))
             if kind == .current { state = try await blog.restoring.latestState() }
             try await blog.database.commit(BlogTransaction(backup.replacement))
             let later = kind == .missing ? [] : state.encoded(try await blog.database.clusterSecret())

@@ -35,7 +35,7 @@ struct ShownEndTests {
         try await use()
     }
 
-    @Test("A password link, an address's link and a data ticket end")
+    @Test("A password link, an address's link, a recent sign-in and a data ticket end")
     func links() async throws {
         try await TestMicroblog.use(clock: wall.clock) { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
@@ -46,13 +46,38 @@ struct ShownEndTests {
             let (mailbox, code) = (Mailbox(of: "bob", address: "bob@b.example", language: "en"), Secret(prefix: ""))
             try await blog.database.submit(
                 BlogTransaction([.write(mailbox.fields(confirmedBy: code), to: BlogSpaces.credentials)]))
-            try await expectEnd(after: .days(1), .invalid) {
-                _ = try await blog.mail.addresses.mailbox(confirmedBy: code.text, for: bob)
+            try await expectEnd(after: .days(7), .invalid) { _ = try await blog.mail.claims.mailbox(ofLink: code.text) }
+            try await expectEnd(after: .minutes(10), .notFound) {
+                if try await blog.sessions.identity.recentProof(of: bob) == nil { throw BlogError.noAccount }
             }
             let ticket = try await blog.sessions.makeDataTicket(for: "bob", byOperator: "a test")
             try await expectEnd(after: .hours(1), .notFound) {
                 if try await blog.sessions.account(byDataTicket: ticket) == nil { throw BlogError.noAccount }
             }
+        }
+    }
+
+    @Test("A mailed code ends after half an hour, and a suspended person's pass after an hour")
+    func shortLived() async throws {
+        try await TestMicroblog.use(clock: wall.clock) { test in
+            let (blog, sessions) = (test.microblog, test.microblog.sessions)
+            func signIn(after delay: TimeSpan) async throws {
+                let link = PasswordLink.fields(digest: .string("unsent"), user: .name("bob"), maker: .name("bob"))
+                try await blog.database.submit(BlogTransaction([.write(link, to: BlogSpaces.credentials)]))
+                let secrets = try await MailedSignIns.renewSecrets(
+                    ofLinkFor: "bob", at: "bob@b.example", in: blog.database)
+                wall.advance(by: delay)
+                _ = try await sessions.mailed.signIn(byCode: secrets.digits, mailedFor: "bob", application: "")
+            }
+            try await signIn(after: .minutes(29))
+            await expectProblem(.notAllowed) { try await signIn(after: .minutes(31)) }
+
+            _ = try await blog.accounts.change("carol", byOperator: "a test", standing: .suspended)
+            let refusal = await #expect(throws: BlogError.self) {
+                try await sessions.beginSignIn(name: "carol", password: TestMicroblog.password, application: "")
+            }
+            let pass = try #require(refusal?.suspendedPass)
+            try await expectEnd(after: .hours(1), .notAllowed) { _ = try await sessions.identity.proof(byPass: pass) }
         }
     }
 
@@ -103,7 +128,7 @@ struct ShownEndTests {
             try await redeem(after: .minutes(9))
             await expectProblem(.notAllowed) { try await redeem(after: .minutes(11)) }
 
-            let ticket = try await sessions.enrolment.begin(for: bob, password: TestMicroblog.password)
+            let ticket = try await sessions.enrolment.begin(for: bob, test.microblog.proof(of: bob))
             let key = try await sessions.enrolment.appKey(for: bob, ticket: ticket)
             _ = try await sessions.enrolment.addApp(
                 for: bob, ticket: ticket, code: key.code(at: AuthenticatorKey.step(at: test.microblog.clock.now)) ?? "")

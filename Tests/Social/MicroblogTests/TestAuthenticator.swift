@@ -71,7 +71,7 @@ struct TestAuthenticator {
     /// - Returns: the recovery codes.
     @discardableResult
     func register(for user: SignedInUser, at blog: Microblog) async throws -> [String] {
-        let ticket = try await blog.sessions.enrolment.begin(for: user, password: TestMicroblog.password)
+        let ticket = try await blog.sessions.enrolment.begin(for: user, blog.proof(of: user))
         let response = try respond(to: try await blog.sessions.secondFactors.challenge(), .registration)
         return try await blog.sessions.enrolment.addPasskey(response, label: "phone", for: user, ticket: ticket)
     }

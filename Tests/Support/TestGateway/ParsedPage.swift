@@ -1,4 +1,5 @@
 import RichText
+import Testing
 import WebBasics
 
 /// A page as a tree of elements. A test that asks it for a form's value or a post cannot pass by accident, as a search for missing markup can.
@@ -115,4 +116,20 @@ extension RawClient.Reply {
 
 extension TestBrowser {
     func page(_ path: String) async throws -> ParsedPage { try await get(path).page }
+
+    /// Sends a form as it is on its page, with these values typed in.
+    @discardableResult
+    func submit(_ form: ParsedPage.Form?, _ typed: [String: String] = [:]) async throws -> RawClient.Reply {
+        let form = try #require(form)
+        try #require(Set(typed.keys).isSubset(of: form.fields.map(\.0)))
+        return try await send(form.action ?? "", form.fields.map { ($0.0, typed[$0.0] ?? $0.1) })
+    }
+
+    var isSignedIn: Bool { get async throws { try await get("/account").status == 200 } }
+
+    /// Signs in at another browser, after which this one's sign-in no longer counts as recent.
+    func becomeStale() async throws {
+        let reply = try await TestBrowser(client, name).send("/login", [("name", name), ("password", Self.password)])
+        try #require(reply.status == 303)
+    }
 }

@@ -91,6 +91,23 @@ struct MailingSite {
         return String(try #require(mail.firstMatch(of: #/https://blog\.example/\S+code=([\w-]+)/#)?.1))
     }
 
+    /// The code and the link's path in the newest mail.
+    func secrets() async throws -> (digits: String, link: String) {
+        let mail = try await mails().last ?? ""
+        let digits = try #require(mail.firstMatch(of: #/(?m)^(\d{8})\r?$/#)?.1, "\(mail)")
+        return (String(digits), String(try #require(mail.firstMatch(of: #/https://blog\.example(/\S+code=\S+)/#)?.1)))
+    }
+
+    /// Signs up with only a name and an address.
+    func newcomer(_ name: String = "Hilde Müller", _ address: String = "hilde@example.org") async throws -> TestBrowser
+    {
+        let browser = visitor
+        let page = try await browser.page("/signup?invitation=\(try await ada.invitation())")
+        let reply = try await browser.submit(page.form(to: "/signup"), ["display_name": name, "email": address])
+        try #require(reply.headers["location"] == "/home", "\(reply.page.text)")
+        return browser
+    }
+
     func addAddress(of user: TestBrowser) async throws {
         try await send(
             "/account/email", [("address", "\(user.name)@example.org"), ("password", TestBrowser.password)], as: user)

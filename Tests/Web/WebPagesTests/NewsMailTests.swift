@@ -158,7 +158,7 @@ struct NewsMailTests {
             }
             let cleo = try await blog.sessions.signIn(
                 name: "cleo", password: TestBrowser.password, application: "a test")
-            try await blog.mail.addresses.confirm(site.code(), for: cleo.user)
+            try await blog.mail.claims.confirm(link: site.code(), for: cleo.user)
             #expect(try await blog.mail.unreachable(among: ["cleo"]).isEmpty)
         }
     }

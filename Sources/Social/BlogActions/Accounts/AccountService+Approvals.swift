@@ -13,28 +13,31 @@ extension AccountService {
     }
 
     /// Adds somebody to the queue, and reserves their name.
-    /// - Parameter app: the app in which they sign up.
-    /// - Returns: the app's token, which works after the approval.
+    /// - Parameter client: the app in which they sign up, or their browser if they have no password.
+    /// - Returns: the secret of its session, which works after the approval.
     @discardableResult
     package func apply(
-        _ applicant: Applicant, password: String, in app: (name: String, scopes: Scopes)? = nil
+        _ applicant: Applicant, _ newSecret: NewSecret,
+        in client: (kind: SessionRecord.Kind, name: String, scopes: Scopes)? = nil
     ) async throws -> String? {
+        try await sessions.provider.checkAllowsOtherWays()
         guard try await signUpRule() == .approval else {
             throw BlogError(.notAllowed, "Nobody can sign up here by themselves.")
         }
-        let (name, mailbox, secret) = (applicant.name.plain, applicant.mailbox, Secret())
-        try Self.check(name: name, password: password, for: .user)
+        let (name, mailbox, secret) = (applicant.name.plain, applicant.mailbox, newSecret.session)
+        try Self.check(name: name, newSecret, for: .user)
         var applicant = Applicant(
             name: name, displayName: try applicant.account.profile.checked().displayName,
             reason: try ModerationText.checked(applicant.reason, upTo: BlogLimits.signUpReasonLength))
-        applicant.session = app.map {
+        applicant.session = client.map {
             SessionRecord(
-                digest: secret.digest, name: name, kind: .application,
+                digest: secret.digest, name: name, kind: $0.kind,
                 application: SessionRecord.shortened(application: $0.name),
                 scopes: $0.scopes, origin: "")
         }
+        if try await applicants().contains(where: { $0.session?.digest == secret.digest }) { return secret.text }
         try await checkQueue(for: name)
-        let hash = try await hash(password, ofNew: name)
+        let hash = try await hash(newSecret, ofNew: name)
         // Others may have joined the queue while the hash was computed.
         try await checkQueue(for: name)
         let (same, lease) = (Applicant.template(named: name), TimeSpan.days(BlogLimits.applicantDays))
@@ -53,7 +56,7 @@ extension AccountService {
             try await database.commit(BlogTransaction(steps))
         } catch let failure as Failure where failure.code == .statementFailed { throw Self.isTaken(name) }
         await database.mailStaff(subject: Phrase("A sign-up is waiting for approval"), path: "/moderation/sign-ups")
-        return app == nil ? nil : secret.text
+        return client == nil ? nil : secret.text
     }
 
     private func checkQueue(for name: AccountName) async throws {
@@ -93,7 +96,8 @@ extension AccountService {
         let written = transaction.add(.write(account.fields, to: BlogSpaces.accounts))
         transaction.add(.write(hash.fields(key: account.name.key), to: BlogSpaces.credentials))
         if let session = applicant.session {
-            transaction.add(.write(session.fields, to: BlogSpaces.sessions, lease: session.lease))
+            let lease = session.kind == .browser ? .lasting(SessionRecord.onlyWayLifetime) : session.lease
+            transaction.add(.write(session.fields, to: BlogSpaces.sessions, lease: lease))
         }
         transaction.add(.auditEntry("approve sign-up", staff.name, account.name))
         transaction.add(contentsOf: try await AddressConfirmations(database: database).steps(forApproved: account.name))
@@ -103,8 +107,12 @@ extension AccountService {
 
     /// Frees the name.
     package func reject(_ applicant: Applicant, by staff: Administrator) async throws {
-        let entry = Transaction.Step.auditEntry("reject sign-up", staff.name, applicant.name)
-        _ = try await remove(applicant, in: BlogTransaction(by: staff, atLeast: .moderator, [entry]))
+        var steps = [Transaction.Step.auditEntry("reject sign-up", staff.name, applicant.name)]
+        if applicant.session?.kind == .browser {
+            let text = database.withContact([Phrase("Your sign-up was not approved.")])
+            steps += try await AddressConfirmations(database: database).steps(forRejected: applicant.name, saying: text)
+        }
+        _ = try await remove(applicant, in: BlogTransaction(by: staff, atLeast: .moderator, steps))
     }
 
     private func remove(_ applicant: Applicant, in transaction: BlogTransaction) async throws -> BlogTransaction.Receipt

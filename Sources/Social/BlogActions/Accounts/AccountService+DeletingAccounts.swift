@@ -12,8 +12,7 @@ import TupleSpace
 /// The deletion of an account. Its tuple stays, so that nobody else gets the name, but to everybody it looks as if there were none.
 extension AccountService {
     /// Deletes everything that the user wrote and did here, and their profile.
-    package func deleteAccount(of user: SignedInUser, password: String) async throws {
-        let proof = try await sessions.checkPassword(password, of: user.name)
+    package func deleteAccount(of user: SignedInUser, _ proof: IdentityProof) async throws {
         let (name, isAdmin) = (proof.account.name, proof.account.role == .admin)
         let isLast = index.read { state in
             isAdmin
@@ -46,15 +45,13 @@ extension AccountService {
     }
 
     /// Deletes accounts of other people for an admin: of spammers, of the dead, and of people who cannot sign in.
-    /// - Parameters:
-    ///   - password: the admin's own.
-    ///   - duration: the time after which it returns. The servers then delete the rest within minutes, but nobody can sign in any more.
+    /// - Parameter duration: the time after which it returns. The servers then delete the rest within minutes, but nobody can sign in any more.
     package func deleteAccounts(
-        _ names: [AccountName], by admin: SignedInUser, password: String, within duration: Duration = .seconds(15)
+        _ names: [AccountName], by admin: SignedInUser, _ proof: IdentityProof, within duration: Duration = .seconds(15)
     ) async throws {
         for name in names { try admin.checkIsNot(name) }
         let end = ContinuousClock.now + duration
-        let proof = try await sessions.checkPassword(password, of: admin.name)
+
         var deleted: [AccountName] = []
         for name in names {
             let account = try await change(
@@ -152,7 +149,7 @@ extension AccountService {
         for shape in shapes {
             if case .custom(let deletion) = shape.onAccountDeletion { try await perform(deletion, for: name) }
         }
-        // The password goes last. While it exists, `finishDeletion` knows that the deletion is incomplete.
+        // Every account has a password's record, which goes last. While it exists, `finishDeletion` knows that the deletion is incomplete.
         let password = SessionService.credential(of: name)
         let removals = shapes.flatMap { $0.removals(of: name) } + OwnedLayout.templates(ofAnyLengthOwnedBy: name)
         for (template, space) in removals where template != password {

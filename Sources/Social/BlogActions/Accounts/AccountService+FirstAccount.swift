@@ -30,7 +30,7 @@ extension AccountService {
     /// - Throws: `conflict` if there are accounts, or somebody else is making the first one at this moment.
     package func setUp(name: AccountName, password: String, access: SiteAccess = .open) async throws -> Account {
         let name = name.plain
-        try Self.check(name: name, password: password)
+        try Self.check(name: name, .password(password))
         guard try await confirmNoAccounts() else { throw BlogError(.conflict, "There are accounts here already.") }
         try await dropHeld(before: TupleID(.max))
         // Set the policies before there are accounts, because nobody may act without them afterwards.
@@ -49,7 +49,7 @@ extension AccountService {
                         to: BlogSpaces.settings),
                 ]
             if access != .open { steps += access.steps }
-            let founder = try await create(name, password, .admin, by: name, steps)
+            let founder = try await create(name, .password(password), .admin, by: name, steps)
             await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }
             return founder
         } catch {

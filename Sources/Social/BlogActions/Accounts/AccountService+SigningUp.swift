@@ -23,6 +23,16 @@ extension AccountService {
 
     /// - Parameter invitation: the invitation's code; nil if everybody may sign up.
     package func signUp(name: AccountName, password: String, invitation: String?) async throws -> Account {
+        try await signUp(name: name, .password(password), invitation: invitation)
+    }
+
+    /// - Parameter mailbox: gets the link that confirms it. An account without a password must not exist without it.
+    package func signUp(name: AccountName, _ secret: NewSecret, mailbox: Mailbox? = nil, invitation: String?)
+        async throws -> Account
+    {
+        try await sessions.provider.checkAllowsOtherWays()
+        var mail: [Transaction.Step] = []
+        if let mailbox { mail = try await AddressConfirmations(database: database).steps(toConfirm: mailbox) }
         // Phones add a space after each word.
         let name = name.plain
         let rule = try await signUpRule()
@@ -33,18 +43,32 @@ extension AccountService {
                     rule == .closed
                         ? "Nobody can sign up here by themselves." : "You need an invitation to sign up here.")
             }
-            try Self.check(name: name, password: password, for: .user)
-            return try await create(name, password, .user, by: name)
+            try Self.check(name: name, secret, for: .user)
+            return try await create(name, secret, .user, by: name, mail)
         }
-        try Self.check(name: name, password: password)
-        try Self.check(name: name, password: password, for: try await entrance(by: invitation).role)
-        let hash = try await hash(password, ofNew: name)
+        try Self.check(name: name, secret)
+        try Self.check(name: name, secret, for: try await entrance(by: invitation).role)
+        let hash = try await hash(secret, ofNew: name)
         // Other people may use the same invitation at this moment.
         for _ in 0..<Self.entranceTries {
             let (role, guarded, steps) = try await entrance(by: invitation, for: name)
-            if let account = try await add(name, hash, role, by: name, guarded: guarded, steps) { return account }
+            if let account = try await add(name, hash, role, by: name, guarded: guarded, steps + mail) {
+                return account
+            }
         }
         throw BlogError(.conflict, "Many people are signing up right now. Try again.")
+    }
+
+    /// Makes an account for somebody whom the provider has admitted, whatever the rule for signing up is.
+    package func signUp(name: AccountName, _ arrival: ProviderArrival, language: String) async throws -> Account {
+        let (name, secret) = (name.plain, NewSecret.none(key: arrival.key))
+        try Self.check(name: name, secret, for: .user)
+        var steps = arrival.steps(toLink: name, at: clock.now)
+        if !arrival.address.isEmpty {
+            let mailbox = Mailbox(of: name, address: arrival.address, language: language)
+            steps.append(.write(mailbox.fields, to: BlogSpaces.credentials))
+        }
+        return try await create(name, secret, .user, by: name, steps)
     }
 
     static let entranceTries = 20
@@ -70,24 +94,26 @@ extension AccountService {
             return try await setUp(name: name, password: password)
         }
         let name = name.plain
-        try Self.check(name: name, password: password)
-        return try await create(name, password, role, by: `operator`)
+        try Self.check(name: name, .password(password))
+        return try await create(name, .password(password), role, by: `operator`)
     }
 
     /// - Parameter role: the future role of somebody who signs up by themselves; nil if the staff makes the account.
-    static func check(name: AccountName, password: String, for role: Account.Role? = nil) throws {
+    static func check(name: AccountName, _ secret: NewSecret, for role: Account.Role? = nil) throws {
         if let problem = PostRules.problem(user: name.text) { throw problem }
         if role == .user, StaffNames.contains(name) {
             throw BlogError(.invalid, "The name \(name) is reserved. Choose another one.")
         }
-        if let problem = PasswordRules.problem(password, of: name.text) { throw BlogError(.invalid, problem.sentence) }
+        if case .password(let password) = secret, let problem = PasswordRules.problem(password, of: name.text) {
+            throw BlogError(.invalid, problem.sentence)
+        }
     }
 
     func create(
-        _ name: AccountName, _ password: String, _ role: Account.Role, by creator: AccountName,
+        _ name: AccountName, _ secret: NewSecret, _ role: Account.Role, by creator: AccountName,
         _ before: [Transaction.Step] = []
     ) async throws -> Account {
-        let hash = try await hash(password, ofNew: name)
+        let hash = try await hash(secret, ofNew: name)
         guard let account = try await add(name, hash, role, by: creator, guarded: .always, before) else {
             throw BlogError(.conflict, "The account was not created. Try again.")
         }
@@ -97,11 +123,14 @@ extension AccountService {
     static func isTaken(_ name: AccountName) -> BlogError { BlogError(.conflict, "The name \(name) is taken.") }
 
     /// - Throws: `conflict` if the name is taken, before it spends time on the hash.
-    func hash(_ password: String, ofNew name: AccountName) async throws -> PasswordHash {
+    func hash(_ secret: NewSecret, ofNew name: AccountName) async throws -> PasswordHash {
         let found = try await server.read(
             Account.template(named: name), from: BlogSpaces.accounts, timeout: .none, consistency: .linearizable)
         if found.tuple != nil { throw Self.isTaken(name) }
-        return try await sessions.passwords.hash(password)
+        switch secret {
+        case .password(let password): return try await sessions.passwords.hash(password)
+        case .none(let key): return PasswordHash(unsetBy: key)
+        }
     }
 
     /// - Returns: nil if the guard finds nothing.

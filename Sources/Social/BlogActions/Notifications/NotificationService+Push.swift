@@ -17,7 +17,7 @@ extension NotificationService {
 
     /// The subscriptions to which the user's notifications go, newest first, each with its tuple's id.
     package func pushSubscriptions(of name: AccountName) -> [StoredSubscription] {
-        Self.latest(validPushSubscriptions(of: name))
+        index.read { $0.settings.isPaused(name) } ? [] : Self.latest(validPushSubscriptions(of: name))
     }
 
     /// All subscriptions of existing sessions, newest first.

@@ -12,9 +12,7 @@ extension DecisionService {
     }
 
     /// Appeals for a suspended person, who has no session.
-    /// - Throws: `notAllowed` only if the password is wrong.
-    package func appealSuspension(of name: AccountName, password: String, text: String) async throws {
-        let proof = try await moderation.sessions.checkPassword(password, of: name, evenIfSuspended: true)
+    package func appealSuspension(by proof: IdentityProof, text: String) async throws {
         let name = proof.account.name
         guard proof.account.standing == .suspended else {
             throw BlogError(.conflict, "This account is not suspended. You can sign in.")

@@ -8,7 +8,7 @@ package struct Applicant: Sendable, Identifiable {
     package var name: AccountName
     package var displayName = ""
     package var reason = ""
-    /// The session that the approval opens for the app in which the person signed up.
+    /// The session that the approval opens for the app in which the person signed up, or for their browser if they have no password.
     package var session: SessionRecord?
     /// The address from the sign-up form. It is stored apart, because moderators must not see it.
     package var mailbox: Mailbox?

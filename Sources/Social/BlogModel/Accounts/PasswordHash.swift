@@ -71,6 +71,16 @@ package struct PasswordHash: Equatable, Sendable {
 }
 
 extension PasswordHash {
+    /// The record of an account without a password. Deletions, restores and second factors then need no special case.
+    /// - Parameter key: a secret of the browser that creates the account. The salt follows from it.
+    package init(unsetBy key: String) {
+        self.init(cost: Cost(rounds: 1))
+        salt = Array(SHA256.hash("no password:\(key)").prefix(16))
+    }
+
+    /// Whether any password matches.
+    package var isSet: Bool { hash.contains { $0 != 0 } }
+
     /// A hash that no password has.
     package init(cost: Cost) {
         self.cost = cost

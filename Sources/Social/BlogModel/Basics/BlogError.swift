@@ -25,6 +25,8 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     package var phrase: Phrase
     /// Whether the cause is a suspension that the person can appeal.
     package var canAppeal = false
+    /// Lets a suspended person who has just proved their identity appeal, and download their data.
+    package var suspendedPass: String?
     package var description: String { phrase.description }
 
     package init(_ kind: Kind, _ phrase: Phrase) {

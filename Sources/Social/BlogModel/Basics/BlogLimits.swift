@@ -84,8 +84,21 @@ import BlogText
     package static let wrongCodesPerDay = 20
     /// The time for the second step of a sign-in, and for adding a factor.
     package static let ticketLifetime = TimeSpan.minutes(10)
-    /// How long a link works that sets a password, or confirms an e-mail address.
+    /// How long a link works that signs in or sets a password.
     package static let linkLifetime = TimeSpan.days(1)
+
+    // MARK: - Signing in
+
+    /// How long a sign-in allows sensitive actions.
+    package static let recentSignIn = TimeSpan.minutes(10)
+    /// How long a form waits for its sender's proof of identity, a suspended person may appeal, and a round through the provider may take.
+    package static let detourLifetime = TimeSpan.hours(1)
+    package static let signInCodeLifetime = TimeSpan.minutes(30)
+    /// For one mailed code, at all servers together.
+    package static let signInCodeGuesses = 5
+    /// How long the link and the code work that confirm an e-mail address.
+    package static let confirmationLifetime = TimeSpan.days(7)
+    package static let confirmationGuessesPerDay = 10
 
     // MARK: - People and topics
 

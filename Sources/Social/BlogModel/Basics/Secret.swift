@@ -12,6 +12,9 @@ package struct Secret: Sendable {
         text = prefix + Base64URL.encode(RandomBytes.make(32))
     }
 
+    /// The same key always gives the same secret.
+    package init(following key: String) { text = "starling_" + Base64URL.encode(SHA256.hash("secret:\(key)")) }
+
     package static func digest(_ text: String) -> TokenDigest {
         guard let digest = TokenDigest(sha256: SHA256.hash(text)) else {
             preconditionFailure("SHA-256 has 32 bytes")

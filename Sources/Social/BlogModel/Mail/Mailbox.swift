@@ -13,8 +13,7 @@ package struct Mailbox: Equatable, Sendable {
     enum UnconfirmedColumn: Int, CaseIterable { case user, digest, map }
     static let unconfirmedLayout = RecordLayout<UnconfirmedColumn>(
         "new mailbox", in: BlogSpaces.credentials, limits: .servers(.small, .onePer("account")),
-        onAccountDeletion: .remove(whereNamedIn: [.user]),
-        afterRestore: .dropped)
+        onAccountDeletion: .remove(whereNamedIn: [.user]), afterRestore: .replacedFromLatestState)
     enum ApplicantColumn: Int, CaseIterable { case key, address, language }
     static let applicantLayout = RecordLayout<ApplicantColumn>(
         "sign-up mailbox", in: BlogSpaces.credentials, limits: .servers(.tiny, .passing),
@@ -28,6 +27,8 @@ package struct Mailbox: Equatable, Sendable {
     package var getsStaffMail = true
     /// Whether the person gets news at once, and the daily mail about notifications that they have not seen.
     package var getsMissedMail = true
+    /// False until somebody who holds the account has used the link or the code. The address may be mistyped, and its reader a stranger.
+    package var signsIn = true
 
     package init(of name: AccountName, address: String, language: String) {
         self.name = name
@@ -44,6 +45,7 @@ package struct Mailbox: Equatable, Sendable {
         self.init(of: name, address: address, language: entries["language"]?.text ?? "")
         getsStaffMail = entries["staff"] != .bool(false)
         getsMissedMail = entries["missed"] == .bool(true)
+        signsIn = entries["signs in"] != .bool(false)
     }
 
     package var say: Language { Languages.named(language) ?? Languages.english }
@@ -51,7 +53,7 @@ package struct Mailbox: Equatable, Sendable {
     private var map: Value {
         .map([
             "address": .string(address), "language": .string(language), "staff": .bool(getsStaffMail),
-            "missed": getsMissedMail ? .bool(true) : nil,
+            "missed": getsMissedMail ? .bool(true) : nil, "signs in": signsIn ? nil : .bool(false),
         ])
     }
 
@@ -92,6 +94,11 @@ package struct Mailbox: Equatable, Sendable {
         unconfirmedLayout.template([
             .user: name.map { .name($0) }, .digest: code.map { .string(Secret.digest($0).text) },
         ])
+    }
+
+    /// The digest of the link that confirms the address in this tuple.
+    package static func linkDigest(ofUnconfirmed fields: [Value]) -> String? {
+        unconfirmedLayout.row(fields)?[.digest].text
     }
 
     /// The tuple of an address whose owner waits for approval.

@@ -66,6 +66,9 @@ package struct QueuedMail: Equatable, Sendable {
         self.placeholder = placeholder
     }
 
+    /// The text that stands for the link's `SignInCode`.
+    package static func digits(for placeholder: String) -> String { "digits-\(placeholder)" }
+
     package static func waiting(_ number: UInt64? = nil) -> Template {
         layout.template([.number: number.map { .unsigned($0) }])
     }

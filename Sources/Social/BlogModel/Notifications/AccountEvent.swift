@@ -37,6 +37,11 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case siteProblem = "site problem"
     /// The detail is the problem's title.
     case problemSolved = "solved problem"
+    case providerLinked = "provider"
+    /// The detail is the time at which the account will be paused.
+    case pauseComing = "pause"
+    /// For admins. The detail says why the provider cannot be reached.
+    case providerDown = "provider down"
 
     package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
@@ -63,6 +68,12 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .groupIsBack: Phrase("An admin has brought back the deleted group \(detail), and you are a member again.")
         case .joinedByLink, .siteProblem: detail
         case .problemSolved: Phrase("Solved: \(detail)")
+        case .providerLinked: Self.warning(Phrase("Your account was linked to your team’s provider."))
+        case .pauseComing: Phrase("Sign in through your team’s provider before \(detail), or your access is paused.")
+        case .providerDown:
+            Phrase(
+                "Your team’s provider does not answer. Until it does, people who have left keep their access. \(detail)"
+            )
         case .recovered: Phrase("Your account was secured against intruders. \(detail)")
         case .followersOnlyChange:
             Phrase(
@@ -74,10 +85,11 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     /// Nil if the event is not mailed. A thief can dismiss a notification, so changes to the sign-in also go by mail.
     package var mailSubject: Phrase? {
         switch self {
-        case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed: Phrase("Your account’s security")
+        case .passwordChanged, .passwordLink, .factorsChanged, .recoveryCodeUsed, .providerLinked:
+            Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
         case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
-        case .groupIsBack, .joinedByLink, .recovered, .siteProblem, .problemSolved: nil
+        case .groupIsBack, .joinedByLink, .recovered, .siteProblem, .problemSolved, .pauseComing, .providerDown: nil
         }
     }
 

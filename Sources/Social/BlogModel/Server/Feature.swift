@@ -7,11 +7,13 @@ package enum Feature: Sendable, CaseIterable {
     /// Everything that the previous release has.
     case previousRelease
     case eventsOfGroups, newsForListeners, keptGroups
+    /// Accounts without a password, links that sign in, and the provider.
+    case signInWithoutPassword
 
     package var level: UInt32 {
         switch self {
         case .previousRelease: 12
-        case .eventsOfGroups, .newsForListeners, .keptGroups: 13
+        case .eventsOfGroups, .newsForListeners, .keptGroups, .signInWithoutPassword: 13
         }
     }
 }

@@ -8,10 +8,12 @@ import TupleSpace
 /// secret and has no kind here.
 package struct AccountCredential: Sendable {
     package enum Kind: CaseIterable, Sendable {
-        /// Whoever reads the mailbox can choose a new password.
+        /// Whoever reads the mailbox can sign in.
         case mailbox
         case newMailbox
         case mailedPasswordLink
+        /// The digits in the same mail.
+        case mailedCode
         /// An admin has made this link for the account.
         case adminsPasswordLink
         /// The account has made this link for somebody else.
@@ -22,6 +24,8 @@ package struct AccountCredential: Sendable {
         /// An app's code, or a sign-in that waits for its second factor.
         case unfinishedSignIn
         case passkey
+        /// The link to a person at the site's provider.
+        case provider
         /// A token that an operator has made for the account.
         case token
 
@@ -35,6 +39,8 @@ package struct AccountCredential: Sendable {
             case .calendarAddress: [CalendarAddress.layout.shape]
             case .unfinishedSignIn: [AuthorizationCode.layout.shape, PendingSignInRecord.layout.shape]
             case .passkey: [SecondFactors.layout.shape]
+            case .mailedCode: [SignInCode.layout.shape]
+            case .provider: [ProviderIdentity.layout.shape]
             case .token: []
             }
         }
@@ -52,7 +58,8 @@ package struct AccountCredential: Sendable {
             case .calendarAddress: Phrase("Its calendar address no longer works. Make a new one under Events.")
             case .invitation, .passwordLinkForOthers: Phrase("The links that it made for other people no longer work.")
             case .passkey: Phrase("Each of its passkeys needs your password once. Remove those that you do not know.")
-            case .newMailbox, .mailedPasswordLink, .adminsPasswordLink, .unfinishedSignIn, .token: nil
+            case .provider: Phrase("It is no longer linked to your team’s provider. Sign in there to link it again.")
+            case .newMailbox, .mailedPasswordLink, .mailedCode, .adminsPasswordLink, .unfinishedSignIn, .token: nil
             }
         }
     }

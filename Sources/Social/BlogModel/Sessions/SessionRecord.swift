@@ -30,6 +30,8 @@ import TupleSpace
     package var origin: String
 
     package static let browserLifetime = TimeSpan.days(30)
+    /// For a browser that is the only way into its account.
+    package static let onlyWayLifetime = TimeSpan.days(365)
 
     package init(
         id: TupleID = TupleID.zero, digest: TokenDigest, name: AccountName, kind: Kind, application: String,

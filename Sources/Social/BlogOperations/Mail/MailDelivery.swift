@@ -1,3 +1,5 @@
+import BlogIndexing
+import BlogSignIn
 import BlogJobs
 import BlogModel
 import BlogStore
@@ -106,6 +108,7 @@ struct MailDelivery: BlogService {
 
     /// - Returns: nil if the mail server has accepted the mail, or its news is obsolete.
     private func handOver(_ mail: QueuedMail, _ stored: StoredTuple) async throws -> SMTPFailure? {
+        if mail.news != nil || mail.stopLink != nil, index.read({ $0.settings.isPaused(mail.name) }) { return nil }
         let seal = try await database.mailSeal()
         let settings = MailSettings(stored.tuple.fields, seal)
         var (address, written) = (mail.address, try await open(mail, seal))
@@ -127,8 +130,9 @@ struct MailDelivery: BlogService {
     private func open(_ mail: QueuedMail, _ seal: MailSeal) async throws -> WrittenMail? {
         guard var body = seal.open(mail.body) else { return nil }
         if let placeholder = mail.placeholder {
-            body.replace(
-                placeholder, with: try await PasswordResets(database: database).renewCode(ofLinkFor: mail.name))
+            let secrets = try await MailedSignIns.renewSecrets(ofLinkFor: mail.name, at: mail.address, in: database)
+            body.replace(QueuedMail.digits(for: placeholder), with: secrets.digits)
+            body.replace(placeholder, with: secrets.link)
         }
         return WrittenMail(subject: mail.subject, body: body, stopLink: seal.open(mail.stopLink))
     }

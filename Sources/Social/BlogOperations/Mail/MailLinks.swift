@@ -54,6 +54,7 @@ package struct MailLinks: BlogService {
         try await database.catchUp(.linearizable)
         guard let mailbox = try await mailbox(of: name, signing: "answer \(id)", as: code),
             let account = index.read({ $0.accounts[name.key] }), account.standing == .active,
+            !index.read({ $0.settings.isPaused(name) }),
             let post = try await posts.timelines.statuses([id], for: .member(account.name)).first?.original.post
         else {
             throw BlogError(.notFound, "This link no longer works, or its event is gone. Sign in to see your events.")

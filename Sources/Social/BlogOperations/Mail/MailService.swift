@@ -44,7 +44,8 @@ package struct MailService: BlogService {
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
     package var missed: MissedMails { MissedMails(database: database, unread: notifications.unread, links: links) }
     package var links: MailLinks { MailLinks(database: database, posts: posts) }
-    package var resets: PasswordResets { PasswordResets(database: database) }
+    package var claims: MailboxClaims { MailboxClaims(database: database, sessions: sessions) }
+    package var linkRequests: LinkRequests { LinkRequests(database: database, sessions: sessions) }
     private var queue: MailQueue { MailQueue(database: database) }
 
     package var isOn: Bool { index.read { $0.settings.sendsMail } }
@@ -96,12 +97,22 @@ package struct MailService: BlogService {
     package func unreachable(among names: [AccountName]) async throws -> Set<AccountName> {
         let mailboxes = isOn ? try await queue.mailboxes() : [:]
         return Set(names).filter { name in
-            mailboxes[name]?.getsMissedMail != true
+            (mailboxes[name]?.getsMissedMail != true || index.read { $0.settings.isPaused(name) })
                 && !notifications.pushSubscriptions(of: name).contains {
                     $0.subscription.policy != .none
                         && AppTypes.pushed(.eventChange, alerts: $0.subscription.alerts) != nil
                 }
         }
+    }
+
+    /// The members who can sign in only by mail.
+    package func dependants() async throws -> Int {
+        var count = 0
+        for name in try await queue.mailboxes().keys {
+            let ways = try await sessions.identity.ways(of: name, .local)
+            if ways.address != nil, !ways.hasPassword, !ways.hasProvider { count += 1 }
+        }
+        return count
     }
 
     /// Deletes the settings, and gives up the mails that wait. People keep their addresses.
@@ -201,7 +212,7 @@ package struct MailService: BlogService {
             // The admins of a closed site still get its problems and their password links.
             let isOpen = await maySend()
             let since = isOpen ? .epoch : index.read(\.lastRestore)
-            await log.attempt(to: "mail password links") { try await resets.answerRequests() }
+            await log.attempt(to: "mail password links") { try await linkRequests.answer() }
             if isOpen { await log.attempt(to: "mail moderators") { try await reports.announce() } }
             if isOpen, .now - lastLook > .seconds(300) {
                 lastLook = .now

@@ -7,7 +7,7 @@ import Localization
 import SMTP
 import TupleSpace
 
-/// People add, confirm and remove their e-mail address. Whoever reads that mailbox can choose a new password, so changes need the present one.
+/// People add and remove their e-mail address. Whoever reads that mailbox can sign in, so changes need a proof of identity.
 package struct MailboxService: BlogService {
     package let database: BlogDatabase
     let sessions: SessionService
@@ -19,35 +19,53 @@ package struct MailboxService: BlogService {
         try await queue.mailbox(Mailbox.template(of: name), .local)
     }
 
+    /// The address that waits for its confirmation.
     package func unconfirmed(of name: AccountName) async throws -> Mailbox? {
-        try await unconfirmed(Mailbox.unconfirmed(of: name), .local)
+        try await queue.mailbox(Mailbox.unconfirmed(of: name), .local)
     }
 
-    private func unconfirmed(_ template: Template, _ consistency: Consistency) async throws -> Mailbox? {
-        try await database.read(template, from: BlogSpaces.credentials, lasting: BlogLimits.linkLifetime, consistency)
-            .flatMap { Mailbox($0.tuple.fields) }
-    }
-
-    /// The person who has confirmed an address; nil if nobody has, or several have.
+    /// The person who has confirmed an address, or else has entered it; nil if nobody has, or several have.
     package func owner(of address: String) async throws -> AccountName? {
         guard address.dropFirst().contains("@"), address.utf8.count <= MailAddress.maximumLength else { return nil }
-        let owners = try await queue.read(Mailbox.template(address: address.trimmed), .local).compactMap { Mailbox($0) }
+        let confirmed = try await queue.read(Mailbox.template(address: address.trimmed), .local).compactMap {
+            Mailbox($0)
+        }
+        let unconfirmed = try await queue.unconfirmedMailboxes(at: address.trimmed)
+        let owners = confirmed.isEmpty ? unconfirmed : confirmed
         return owners.count == 1 ? owners[0].name : nil
     }
 
     /// Mails a link to a new address. The former address stays in use until the user opens that link.
-    package func add(_ address: String, language: Language, password: String, for user: SignedInUser) async throws {
+    package func add(_ address: String, language: Language, _ proof: IdentityProof, for user: SignedInUser) async throws
+    {
         guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
         var mailbox = Mailbox(of: user.name, address: try MailAddress(entered: address).text, language: language.code)
+        var steps = [proof.step]
         if let former = try await confirmed(of: user.name) {
             mailbox.getsStaffMail = former.getsStaffMail
             mailbox.getsMissedMail = former.getsMissedMail
+            // A stranger may have opened the link for a mistyped address.
+            if !former.signsIn, former.address != mailbox.address {
+                steps.append(.remove(credential: Mailbox.template(of: user.name)))
+                mailbox.getsMissedMail = true
+            }
         }
-        let proof = try await sessions.checkPassword(password, of: user.name)
-        try await commit([proof.step] + confirmations.steps(toConfirm: mailbox), by: .user(user))
+        try await commit(steps + confirmations.steps(toConfirm: mailbox), by: .user(user))
+    }
+
+    /// Mails a new link and a new code to the address that waits.
+    package func sendAgain(for user: SignedInUser) async throws {
+        guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
+        guard let fields = try await queue.read(Mailbox.unconfirmed(of: user.name)).first, let mailbox = Mailbox(fields)
+        else { throw BlogError.justChanged }
+        let same = Transaction.Step.take(space: BlogSpaces.credentials, .init(exactly: fields))
+        try await commit([same] + confirmations.steps(toConfirm: mailbox), by: .user(user))
     }
 
     package var areOfferedAtSignUp: Bool { index.read { $0.settings.sendsMail } }
+
+    /// Whether an address is enough for signing up and in.
+    package var replacePasswords: Bool { areOfferedAtSignUp && database.upgrade.offers(.signInWithoutPassword) }
 
     /// Checks the address in a sign-up form, before the account is made.
     /// - Returns: nil if there is none.
@@ -58,34 +76,12 @@ package struct MailboxService: BlogService {
         return mailbox
     }
 
-    /// Mails a link to somebody who has just signed up.
-    package func add(_ mailbox: Mailbox, forNew user: SignedInUser) async throws {
-        // A form that is sent again must not end the first link.
-        guard try await unconfirmed(of: user.name) != mailbox else { return }
-        try await commit(confirmations.steps(toConfirm: mailbox), by: .user(user))
-    }
-
-    /// The address that a link confirms. Only its own user can use it, so a mistyped address gives the account to nobody.
-    package func mailbox(confirmedBy code: String, for user: SignedInUser) async throws -> Mailbox {
-        guard let mailbox = try await unconfirmed(Mailbox.unconfirmed(of: user.name, code: code), .linearizable) else {
+    package func remove(_ proof: IdentityProof, for user: SignedInUser) async throws {
+        let ways = try await sessions.identity.ways(of: user.name)
+        guard ways.hasPassword || ways.hasProvider || ways.address == nil else {
             throw BlogError(
-                .invalid,
-                "This link is used, too old, or for another account. Ask for a new one in your e-mail settings.")
+                .invalid, "You sign in with this address. Choose a password first, in Settings under Account.")
         }
-        return mailbox
-    }
-
-    package func confirm(_ code: String, for user: SignedInUser) async throws {
-        let mailbox = try await mailbox(confirmedBy: code, for: user)
-        var steps: [Transaction.Step] = [
-            .take(space: BlogSpaces.credentials, .init(Mailbox.unconfirmed(of: user.name, code: code)))
-        ]
-        steps += try await queue.steps(toRemoveMailboxOf: user.name, by: user.name, for: mailbox.address)
-        try await commit(steps + [.write(mailbox.fields, to: BlogSpaces.credentials)], by: .user(user))
-    }
-
-    package func remove(password: String, for user: SignedInUser) async throws {
-        let proof = try await sessions.checkPassword(password, of: user.name)
         try await commit([proof.step] + queue.steps(toRemoveMailboxOf: user.name, by: user.name), by: .user(user))
     }
 

@@ -5,7 +5,7 @@ import Localization
 import Sodium
 import TupleSpace
 
-/// Adds and removes second factors. Every change needs the password.
+/// Adds and removes second factors. Every change needs a proof of identity.
 package struct FactorEnrolment: BlogService {
     package enum Device: Sendable {
         case app
@@ -16,12 +16,9 @@ package struct FactorEnrolment: BlogService {
     package var database: BlogDatabase { sessions.database }
     private var service: SecondFactorService { sessions.secondFactors }
 
-    /// Checks the password.
     /// - Returns: the ticket with which this session may add one factor.
-    package func begin(for user: SignedInUser, password: String) async throws -> String {
-        try service.checkAvailable()
-        try await sessions.verify(password: password, of: user)
-        return try await service.newTicket(for: .enrolment(user))
+    package func begin(for user: SignedInUser, _: IdentityProof) async throws -> String {
+        try await service.newTicket(for: .enrolment(user))
     }
 
     /// The key for a new app. It follows from the random ticket, so nothing is stored until the app has shown a code.
@@ -80,8 +77,7 @@ package struct FactorEnrolment: BlogService {
     }
 
     /// Replaces all recovery codes.
-    package func renewRecoveryCodes(of user: SignedInUser, password: String) async throws -> [String] {
-        let proof = try await sessions.checkPassword(password, of: user.name)
+    package func renewRecoveryCodes(of user: SignedInUser, _ proof: IdentityProof) async throws -> [String] {
         var factors = try await service.factors(of: user.name)
         guard factors.hasDevice else { throw BlogError.expiredTicket }
         let codes = Self.renewCodes(of: &factors)
@@ -90,8 +86,7 @@ package struct FactorEnrolment: BlogService {
     }
 
     /// Removes a passkey or the app. The recovery codes go with the last one.
-    package func remove(_ device: Device, of user: SignedInUser, password: String) async throws {
-        let proof = try await sessions.checkPassword(password, of: user.name)
+    package func remove(_ device: Device, of user: SignedInUser, _ proof: IdentityProof) async throws {
         let old = try await service.factors(of: user.name)
         var factors = old
         switch device {

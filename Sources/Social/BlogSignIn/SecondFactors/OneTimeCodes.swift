@@ -27,8 +27,7 @@ package struct AuthenticatorKey: Sendable {
 
     /// The time step of a typed code; nil if the code is wrong. The app's clock may differ by one step.
     func step(of typed: String, at now: WallTime) -> UInt64? {
-        // Arabic and Japanese keyboards have digits of their own.
-        let digits = typed.filter { !$0.isWhitespace }.map { $0.wholeNumberValue.map { String($0) } ?? "?" }.joined()
+        let digits = TypedDigits.plain(typed)
         let current = max(1, Self.step(at: now))
         return (current - 1...current + 1).last {
             code(at: $0).map { ConstantTime.areEqual($0.utf8, digits.utf8) } ?? false

@@ -83,10 +83,23 @@ package struct SecondFactorService: BlogService {
         case challenge
         /// The addition of a factor in this session.
         case enrolment(SignedInUser)
+        /// The `state` of a round through the provider. The text binds it to the browser.
+        case providerRound(String)
+        /// The time that an unknown person from the provider has for creating or linking an account.
+        case arrival
+
+        fileprivate var lifetime: TimeSpan {
+            switch self {
+            case .challenge, .enrolment: BlogLimits.ticketLifetime
+            case .providerRound, .arrival: BlogLimits.detourLifetime
+            }
+        }
 
         fileprivate var text: String {
             switch self {
             case .challenge: "challenge"
+            case .providerRound(let browser): "provider \(browser)"
+            case .arrival: "arrival"
             case .enrolment(let user): "enrolment \(user.session.digest)"
             }
         }
@@ -96,7 +109,7 @@ package struct SecondFactorService: BlogService {
     package func challenge() async throws -> String { try await newTicket(for: .challenge) }
 
     func newTicket(for purpose: Purpose) async throws -> String {
-        Ticket(key: try await key(for: purpose), at: clock.now).text
+        Ticket(key: try await key(for: purpose), until: clock.now + purpose.lifetime).text
     }
 
     func ticket(_ text: String, for purpose: Purpose) async throws -> Ticket {
@@ -104,7 +117,7 @@ package struct SecondFactorService: BlogService {
     }
 
     /// A restore forgets which tickets were used, so it changes their keys.
-    private func key(for purpose: Purpose) async throws -> [UInt8] {
+    func key(for purpose: Purpose) async throws -> [UInt8] {
         let marker = try await credential(Self.restoreMarker, .local).flatMap { FactorRestoreMark.layout.row($0) }
         let restored = marker?[.time].unsigned ?? 0
         return Self.key("ticket \(restored) \(purpose.text)", from: try await database.currentSecret())
@@ -156,7 +169,7 @@ package struct SecondFactorService: BlogService {
                 .auditEntry("second factor rule", administrator.name, "", isRequired ? "required" : "optional"),
             ])
         if isRequired {
-            try checkAvailable()
+
             if case .user(let user) = administrator, try await !factors(of: user.name).hasDevice {
                 throw BlogError(.invalid, "Add a second factor to your own account first: in Settings, under Security.")
             }
@@ -165,8 +178,6 @@ package struct SecondFactorService: BlogService {
         try await database.commit(transaction)
     }
 
-    func checkAvailable() throws(BlogError) {
-    }
 }
 
 /// A backup may contain passkeys that were removed since, and recovery codes that were used. Nobody signs in until the restore has replaced them.

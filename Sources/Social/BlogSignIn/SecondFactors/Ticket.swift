@@ -3,7 +3,7 @@ import BlogModel
 import Sodium
 import TupleSpace
 
-/// A signed text that works once, at any server, for a few minutes: a challenge for a passkey, or a session's right to add a factor.
+/// A signed text that works once, at any server, for a few minutes: a challenge for a passkey, a session's right to add a factor, or a round through the provider.
 ///
 /// Only used tickets are stored, so visitors cannot fill the cluster by asking for them.
 struct Ticket: Sendable {
@@ -12,9 +12,9 @@ struct Ticket: Sendable {
     let text: String
 
     /// - Parameter key: differs for each purpose.
-    init(key: [UInt8], at now: WallTime) {
+    init(key: [UInt8], until end: WallTime) {
         nonce = Base64URL.encode(RandomBytes.make(24))
-        let body = "\(now + BlogLimits.ticketLifetime).\(nonce)"
+        let body = "\(end).\(nonce)"
         text = Base64URL.encode("\(body).\(ClientApplication.sign(body, key))".utf8)
     }
 

@@ -21,10 +21,11 @@ package struct AccountCredentials: BlogService {
         return found
     }
 
-    /// Ends one credential that has a tuple. A confirmed address stays, because removing that needs the password.
+    /// Ends one credential that has a tuple. A confirmed address and the provider stay, because their owner may have no other way in.
     package func end(_ id: TupleID, of user: SignedInUser) async throws {
         try await database.check(user)
-        for credential in try await all(of: user.name) where credential.tuple?.id == id && credential.kind != .mailbox {
+        for credential in try await all(of: user.name)
+        where credential.tuple?.id == id && ![.mailbox, .provider].contains(credential.kind) {
             try await take(credential)
         }
     }
@@ -69,7 +70,7 @@ package struct AccountCredentials: BlogService {
             }
             return found
         case .mailbox, .newMailbox, .mailedPasswordLink, .adminsPasswordLink, .passwordLinkForOthers, .invitation,
-            .calendarAddress, .unfinishedSignIn:
+            .calendarAddress, .unfinishedSignIn, .mailedCode, .provider:
             var found: [AccountCredential] = []
             for (template, space) in kind.templates(of: name) {
                 for stored in try await server.readAllPages(template, from: space) {
@@ -99,7 +100,8 @@ package struct AccountCredentials: BlogService {
                     \.label.title)
             }
             return ([invitation.note] + (titles ?? [])).filter { !$0.isEmpty }.joined(separator: ", ")
-        case .calendarAddress, .unfinishedSignIn, .passkey, .token: return ""
+        case .provider: return ProviderIdentity.layout.row(stored)?[.issuer].text ?? ""
+        case .calendarAddress, .unfinishedSignIn, .mailedCode, .passkey, .token: return ""
         }
     }
 

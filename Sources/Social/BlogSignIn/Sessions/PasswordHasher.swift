@@ -21,7 +21,15 @@ package final class PasswordHasher: Sendable {
         try await thread.run { [cost] in try PasswordHash(password, cost: cost) }
     }
 
-    func check(_ password: String, against hash: PasswordHash?) async throws -> Bool {
+    /// The hash that a mailed code matches. The time does not tell how many there are.
+    func position(of digits: String, among hashes: [PasswordHash]) async throws -> Int? {
+        let fillers = repeatElement(PasswordHash(cost: SignInCode.cost), count: BlogLimits.accountsPerReset)
+        let all = Array((hashes + fillers).prefix(BlogLimits.accountsPerReset))
+        return try await thread.run { try all.map { try $0.matches(digits) }.firstIndex(of: true) }
+    }
+
+    func check(_ password: String, against stored: PasswordHash?) async throws -> Bool {
+        let hash = stored?.isSet == true ? stored : nil
         let isSomebody = hash != nil
         return try await thread.run { [nobodys] in try (hash ?? nobodys).matches(password) && isSomebody }
     }

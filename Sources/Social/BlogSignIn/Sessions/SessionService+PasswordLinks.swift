@@ -32,7 +32,7 @@ extension SessionService {
         return code.text
     }
 
-    private static let usedLink = BlogError(
+    static let usedLink = BlogError(
         .notAllowed, "This link has already been used, or is older than a day. Ask for a new one.")
 
     /// The account for which a link was made.
@@ -56,11 +56,29 @@ extension SessionService {
     package func choosePassword(_ password: String, by code: String) async throws -> Account {
         let (account, maker) = try await link(code)
         let change = try await passwordChange(to: password, of: account.name, by: account.name)
+        try await recover(account, by: code, of: maker, change)
+        return account
+    }
+
+    /// Links an account to the provider again, by an admin's link. That removes the password, and ends every other way in.
+    package func relink(by code: String, to arrival: ProviderArrival, application: String) async throws
+        -> SignInProgress
+    {
+        let (account, maker) = try await link(code)
+        guard maker != account.name else { throw Self.usedLink }
+        let change = await passwordChange(to: PasswordHash(unsetBy: Secret().text), of: account.name, by: account.name)
+        try await recover(account, by: code, of: maker, change)
+        guard let proof = try await proof(ofOwnerOf: account.name) else { throw BlogError.noAccount }
+        return try await beginSignIn(proof, application: application, linking: arrival)
+    }
+
+    private func recover(_ account: Account, by code: String, of maker: AccountName, _ change: [Transaction.Step])
+        async throws
+    {
         let link = Transaction.Guard.take(
             space: BlogSpaces.credentials, .init(Self.passwordLink(digest: Secret.digest(code).text)))
         let old = Transaction.Step.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
         guard try await database.submit(BlogTransaction(if: link, [old] + change)) != nil else { throw Self.usedLink }
         try await credentials.recover(account.name, by: maker, keepsMailbox: maker == account.name)
-        return account
     }
 }

@@ -4,28 +4,20 @@ import Localization
 import RecordCoding
 import TupleSpace
 
-/// Proves that somebody knew an account's password. The check can take seconds if many people sign in.
-package struct PasswordProof: Sendable {
-    package var account: Account
-    /// Finds the stored hash.
-    fileprivate var credential: Template
-    /// Differs for each password that the account has had.
-    var salt: [UInt8]
-
-    /// Fails if the password has changed since. Every transaction that relies on the proof must include this step.
-    package var step: Transaction.Step { .read(space: BlogSpaces.credentials, .init(credential)) }
-}
-
 /// Checking and changing passwords. A check takes long, so the transactions after it verify that the password is still the same.
 extension SessionService {
     package static func credential(of name: AccountName) -> Template {
         PasswordRecord.layout.template([.key: .string(name.key)])
     }
 
+    /// - Parameter isLinking: whether the sign-in links the account to the provider. That works even if passwords are off.
     /// - Throws: `notAllowed`, with the same message whether the account exists or not.
-    package func checkPassword(_ password: String, of name: AccountName, evenIfSuspended: Bool = false) async throws
-        -> PasswordProof
+    package func checkPassword(
+        _ password: String, of name: AccountName, evenIfSuspended: Bool = false, isLinking: Bool = false
+    ) async throws
+        -> IdentityProof
     {
+        if !isLinking { try await provider.checkAllowsOtherWays() }
         // A password that is too long is refused as slowly as any other. Otherwise its time would tell it apart from `refusePassword`.
         let password = password.utf8.count <= PasswordRules.length.upperBound * 4 ? password : Secret().text
         let found = try await server.read(
@@ -40,9 +32,15 @@ extension SessionService {
         guard account.standing == .active || evenIfSuspended else {
             throw try await database.refusal(ofSuspended: account.name)
         }
-        return PasswordProof(
-            account: account, credential: Template(exactly: found),
-            salt: PasswordRecord.layout.row(found)?[.salt].bytes ?? [])
+        return IdentityProof(account: account, password: found)
+    }
+
+    /// The proof for somebody whom the caller has identified in another way; nil if there is no such account.
+    func proof(ofOwnerOf name: AccountName) async throws -> IdentityProof? {
+        guard let password = try await secondFactors.credential(Self.credential(of: name)),
+            let stored = try await database.currentAccount(name)
+        else { return nil }
+        return IdentityProof(account: try await database.endingOverdueSuspension(of: stored), password: password)
     }
 
     /// Takes the same steps as the check of a wrong password, and throws the same error.
@@ -51,32 +49,17 @@ extension SessionService {
         throw BlogError.wrongPassword
     }
 
-    /// Asks for an admin's password before something that cannot be undone, and logs the action.
-    /// - Parameters:
-    ///   - what: the action, such as `cluster-remove`.
-    ///   - about: the person or thing that the action affects.
-    package func confirm(_ what: String, about: String, by user: SignedInUser, password: String) async throws {
-        let proof = try await checkPassword(password, of: user.name)
-        do {
-            try await database.commit(
-                BlogTransaction(for: user, atLeast: .admin, [proof.step, .auditEntry(what, user.name, about)]))
-        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
-    }
-
-    /// Checks the password before a user does something that cannot be undone.
-    package func verify(password: String, of user: SignedInUser) async throws {
-        _ = try await checkPassword(password, of: user.name)
-    }
-
     /// Changes the password, ends all other sessions of the user, and ends all tokens.
     @discardableResult
-    package func changePassword(of user: SignedInUser, from old: String, to new: String) async throws -> Revocation {
-        let proof = try await checkPassword(old, of: user.name)
+    package func changePassword(of user: SignedInUser, _ proof: IdentityProof, to new: String) async throws
+        -> Revocation
+    {
         let change = try await passwordChange(to: new, of: user.name, by: user.name)
         do {
             try await database.commit(
                 BlogTransaction(
-                    for: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change
+                    for: user, atLeast: .user,
+                    [.take(space: BlogSpaces.credentials, .init(exactly: proof.password))] + change
                 ).essential
             )
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
@@ -87,8 +70,12 @@ extension SessionService {
     func passwordChange(
         to password: String, of name: AccountName, by who: AccountName
     ) async throws -> [Transaction.Step] {
+        try await provider.checkAllowsOtherWays()
         if let problem = PasswordRules.problem(password, of: name.text) { throw BlogError(.invalid, problem.sentence) }
-        let hash = try await passwords.hash(password)
+        return await passwordChange(to: try await passwords.hash(password), of: name, by: who)
+    }
+
+    func passwordChange(to hash: PasswordHash, of name: AccountName, by who: AccountName) async -> [Transaction.Step] {
         let notice = await database.steps(toTell: name, of: .passwordChanged)
         return [
             .write(hash.fields(key: name.key), to: BlogSpaces.credentials),

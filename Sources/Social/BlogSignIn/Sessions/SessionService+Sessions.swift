@@ -13,6 +13,19 @@ package struct NewSession: Sendable {
     package var secret: String
 }
 
+/// How somebody has earned a session. Every session names its way, so that none escapes the provider's rules.
+enum SignInWay {
+    /// A password, a passkey or a mailed link. The same transaction can link the account to the provider.
+    case own(linking: ProviderArrival?)
+    /// It is fresh if the provider was told to ask again, and did not just recognize the browser.
+    case provider(isFresh: Bool)
+    /// Another session has authorized an app or a key.
+    case grant
+
+    /// Anybody who borrows a browser that the provider recognizes can sign in there.
+    var allowsSensitiveActions: Bool { if case .provider(let isFresh) = self { isFresh } else { true } }
+}
+
 /// The number of sessions and tokens that were ended.
 package struct Revocation: Equatable, Sendable, CustomStringConvertible {
     /// Browsers, applications and keys for programs.
@@ -52,7 +65,26 @@ extension SessionService {
     ) async throws -> NewSession {
         let proof = try await checkPassword(password, of: name)
         let steps = try await authorization(by: proof, code: nil, for: kind)
-        return try await open(proof.account, kind, application: application, scopes: scopes, asking: steps)
+        guard kind != .browser else {
+            return try await openBrowser(proof, by: .own(linking: nil), application: application, asking: steps)
+        }
+        return try await open(
+            proof.account, kind, by: .own(linking: nil), application: application, scopes: scopes,
+            asking: [proof.step] + steps)
+    }
+
+    /// Signs in the browser that has just created an account without a password.
+    /// - Parameter key: see `PasswordHash(unsetBy:)`.
+    package func signIn(asNew name: AccountName, key: String, byProvider: Bool = false, application: String)
+        async throws -> NewSession
+    {
+        guard let proof = try await proof(ofOwnerOf: name), PasswordHash(proof.password) == PasswordHash(unsetBy: key),
+            clock.now < clock.time(of: proof.account.id) + BlogLimits.ticketLifetime
+        else { throw BlogError.wrongPassword }
+        let way: SignInWay = byProvider ? .provider(isFresh: false) : .own(linking: nil)
+        let factors = try await secondFactors.factors(of: name)
+        guard !factors.areOn else { throw BlogError.wrongPassword }
+        return try await openBrowser(proof, by: way, application: application, asking: [factors.unchanged])
     }
 
     /// Makes a key for programs. It is also valid at the tuplespace's own interfaces, until it is revoked.
@@ -62,17 +94,58 @@ extension SessionService {
     {
         let proof = try await checkPassword(password, of: name)
         let steps = try await authorization(by: proof, code: code, for: .key)
+        return try await makeKey(proof, by: .own(linking: nil), application: application, asking: steps)
+    }
+
+    /// The same for somebody who is signed in on the pages.
+    package func makeKey(for user: SignedInUser, _ proof: IdentityProof, application: String) async throws -> NewSession
+    {
+        if user.lacksSecondFactor { throw BlogError.staffNeedFactor }
+        let session = SessionRecord.template(digest: user.session.digest, of: user.name)
+        return try await makeKey(
+            proof, by: .grant, application: application, asking: [.read(space: BlogSpaces.sessions, .init(session))])
+    }
+
+    static func token(ofKey digest: TokenDigest, _ account: Account) -> TokenRecord {
+        TokenRecord(
+            digest: digest, user: account.name.text, roles: account.role == .user ? [] : [account.role.rawValue])
+    }
+
+    private func makeKey(
+        _ proof: IdentityProof, by way: SignInWay, application: String, asking steps: [Transaction.Step]
+    ) async throws -> NewSession {
         let (account, secret) = (proof.account, Secret())
-        let roles = account.role == .user ? [] : [account.role.rawValue]
         // Add the token first, while nobody has its secret. If the account loses its rights after this, the token is found and removed. If it lost
         // them before, no session is opened.
-        _ = try await admin.setToken(TokenRecord(digest: secret.digest, user: account.name.text, roles: roles))
+        _ = try await admin.setToken(Self.token(ofKey: secret.digest, account))
         do {
-            return try await open(account, .key, application: application, secret: secret, asking: steps)
+            return try await open(
+                account, .key, by: way, application: application, secret: secret, asking: [proof.step] + steps)
         } catch {
             await log.attempt(to: "remove an unused token") { try await admin.removeToken(secret.digest) }
             throw error
         }
+    }
+
+    /// Ends every sign-in of a browser.
+    /// - Throws: for a suspended account, the refusal with its pass.
+    func openBrowser(_ proof: IdentityProof, by way: SignInWay, application: String, asking steps: [Transaction.Step])
+        async throws -> NewSession
+    {
+        var steps = [proof.step] + steps
+        let secret = Secret()
+        guard proof.account.standing == .active else {
+            throw try await identity.refusal(ofSuspended: proof, after: steps)
+        }
+        if way.allowsSensitiveActions {
+            steps += RecentSignIn.steps(
+                toRecord: proof.account.name, secret.digest, salt: proof.salt, for: BlogLimits.recentSignIn)
+        }
+        let hasPassword = PasswordHash(proof.password)?.isSet == true
+        let lifetime = hasPassword ? nil : try await browserLifetime(of: proof.account.name)
+        return try await open(
+            proof.account, .browser, by: way, application: application, secret: secret, lasting: lifetime, asking: steps
+        )
     }
 
     /// Opens a session for an account, unless the account has changed since it was read.
@@ -80,27 +153,33 @@ extension SessionService {
     ///   - guarded: something that can be used only once, such as a code.
     ///   - steps: further steps that must succeed in the same transaction.
     func open(
-        _ account: Account, _ kind: SessionRecord.Kind, application: String, scopes: Scopes = .all, origin: String = "",
-        secret: Secret = Secret(), authorizedBy guarded: Transaction.Guard = .always,
+        _ account: Account, _ kind: SessionRecord.Kind, by way: SignInWay, application: String, scopes: Scopes = .all,
+        origin: String = "",
+        secret: Secret = Secret(), lasting lifetime: TimeSpan? = nil, authorizedBy guarded: Transaction.Guard = .always,
         asking steps: [Transaction.Step] = []
     ) async throws -> NewSession {
         try scopes.checkSize()
+        let admission = try await leavers.admission(of: account, by: way)
         let replaced = try await SessionQuota(database: database).admit(kind, of: account.name)
         var record = SessionRecord(
             digest: secret.digest, name: account.name, kind: kind,
             application: SessionRecord.shortened(application: application),
             scopes: scopes, origin: origin)
         let same = Account.template(of: account, as: account.role)
-        var transaction = BlogTransaction(if: guarded, [.read(space: BlogSpaces.accounts, .init(same))] + steps)
-            .charged(to: account.name).essential
+        var transaction = BlogTransaction(
+            if: guarded, [.read(space: BlogSpaces.accounts, .init(same))] + steps + admission.steps
+        )
+        .charged(to: account.name).essential
         transaction.add(.auditEntry("sign-in", account.name, kind.rawValue, record.application))
-        let written = transaction.add(.write(record.fields, to: BlogSpaces.sessions, lease: record.lease))
+        let lease = lifetime.map { Timeout.lasting($0) } ?? record.lease
+        let written = transaction.add(.write(record.fields, to: BlogSpaces.sessions, lease: lease))
         do {
             guard let receipt = try await database.submit(transaction) else { throw Self.usedCode }
             record.id = try receipt.id(of: written)
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.notAllowed, "This account has just been changed. Sign in again.")
         }
+        if let paused = admission.resumed { try await leavers.finishResuming(paused) }
         if let replaced { await log.attempt(to: "sign out the oldest browser") { try await end(replaced) } }
         return NewSession(user: SignedInUser(account: account, session: record), secret: secret.text)
     }
@@ -123,6 +202,7 @@ extension SessionService {
             let account = try await database.currentAccount(record.name),
             account.standing == .active
         else { return nil }
+        try await leavers.checkIsNotPaused(account.name)
         let lacksFactor = record.kind == .browser ? try await secondFactors.isMissing(for: account) : false
         return SignedInUser(account: account, session: record, lacksSecondFactor: lacksFactor)
     }
@@ -276,7 +356,7 @@ extension SessionService {
         do {
             // The transaction that opens the session takes the code. So signing out everywhere ends either the code or the session.
             return try await open(
-                account, .application, application: grant.application, scopes: grant.scopes, origin: digest,
+                account, .application, by: .grant, application: grant.application, scopes: grant.scopes, origin: digest,
                 authorizedBy: .take(space: BlogSpaces.sessions, .init(template)))
         } catch let problem as BlogError where problem == Self.usedCode {
             try await takeBack(whatWasGivenFor: digest)
@@ -294,6 +374,7 @@ extension SessionService {
     /// Whether the user is still signed in. This usually asks only this server's index, so it costs the cluster nothing.
     package func isSignedIn(_ user: SignedInUser) async -> Bool {
         if index.user(by: user.session.digest) != nil { return true }
+        if index.read({ $0.settings.isPaused(user.name) }) { return false }
         // The session may be so new that this server's index does not know it.
         do {
             try await database.check(user)

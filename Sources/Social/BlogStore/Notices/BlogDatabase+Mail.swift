@@ -19,7 +19,7 @@ extension BlogDatabase {
     }
 
     /// The steps that queue a mail; none if it cannot be sent.
-    func steps(toMail letter: Letter, to name: AccountName) async -> [Transaction.Step] {
+    package func steps(toMail letter: Letter, to name: AccountName) async -> [Transaction.Step] {
         let queue = MailQueue(database: self)
         let steps = await log.attempt(to: "queue a mail") { () -> [Transaction.Step] in
             guard try await queue.storedSettings(.local) != nil,

@@ -19,6 +19,8 @@ package struct Letter: Sendable {
     package var headline: String?
     /// The page where the recipient answers an event.
     package var answerPath: String?
+    /// Digits that people can type instead of opening the link.
+    package var code: (label: Phrase, digits: String)?
 
     package init(
         subject: Phrase, paragraphs: [Phrase] = [], quote: String = "", path: String? = nil, placeholder: String? = nil,
@@ -44,6 +46,7 @@ package struct Letter: Sendable {
         }
         if let answerPath { parts.append(say("Answer without signing in:") + "\n" + site + answerPath) }
         if let path { parts.append(site + path) }
+        if let code { parts.append(say(code.label) + "\n" + code.digits) }
         parts.append("-- \n" + say("Your e-mail settings: \(site + Mailbox.settingsPath)"))
         if let stopPath { parts.append(say("Stop these mails:") + "\n" + site + stopPath) }
         let title =

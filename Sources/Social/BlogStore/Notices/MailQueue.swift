@@ -69,6 +69,14 @@ package struct MailQueue: BlogService {
         try await read(template, consistency).first.flatMap { Mailbox($0) }
     }
 
+    /// The addresses that wait for their confirmation, among all accounts.
+    package func unconfirmedMailboxes(at address: String) async throws -> [Mailbox] {
+        let address = address.lowercased()
+        return try await read(Mailbox.unconfirmed(), .local).compactMap { Mailbox($0) }.filter {
+            $0.address.lowercased() == address
+        }
+    }
+
     /// The moderators and admins who want to hear of work that waits.
     package func staff() async throws -> [(account: Account, mailbox: Mailbox)] {
         var found: [(account: Account, mailbox: Mailbox)] = []

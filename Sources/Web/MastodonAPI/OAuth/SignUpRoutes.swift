@@ -22,6 +22,7 @@ struct SignUpRoutes: APIArea {
             let password = call.parameters["password"] ?? ""
             let problems = Self.problems(name.text, password, agrees: call.parameters.flag("agreement"))
             guard problems.isEmpty else { throw Self.refusal(problems) }
+            try await sessions.provider.checkAllowsOtherWays()
             do {
                 let invitation = call.parameters["invite_code"] ?? ""
                 if try await accounts.needsApproval(invitation: invitation) {
@@ -31,7 +32,8 @@ struct SignUpRoutes: APIArea {
                         throw Self.refusal([Problem("reason", "ERR_TOO_LONG", text)])
                     }
                     let token = try await passwords.apply(
-                        applicant, password: password, in: (application.name, application.scopes), call.context)
+                        applicant, .password(password), in: (.application, application.name, application.scopes),
+                        call.context)
                     return .granted(token ?? "", application.scopes, clock)
                 }
                 let signedIn = try await passwords.signUp(as: name, isInvited: !invitation.isEmpty, call.context) {

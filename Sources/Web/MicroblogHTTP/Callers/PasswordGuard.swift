@@ -20,8 +20,8 @@ package struct PasswordGuard: Sendable {
         case stranger(name: AccountName, browser: String? = nil, entered: String? = nil)
         /// Somebody who is signed in, and must repeat the password.
         case user(SignedInUser)
-        /// Somebody who signs in with a passkey alone, and types no name.
-        case passkeyHolder
+        /// Somebody who signs in with a passkey, or with a mailed link or code. Those limit their guesses by themselves.
+        case bearer
         /// Somebody who makes the first account.
         case founder
     }
@@ -119,7 +119,7 @@ package struct PasswordGuard: Sendable {
             let own = counts(of: "text \((entered.map { AccountName($0) } ?? name).key)", browser, network)
             return browser == nil ? own + [(.wrongFromAddress, network)] : own
         case .user(let user): return [(.wrong, "session \(user.session.digest.text)")]
-        case .founder, .passkeyHolder: return [(.wrongFromAddress, network)]
+        case .founder, .bearer: return [(.wrongFromAddress, network)]
         }
     }
 
@@ -142,7 +142,7 @@ package struct PasswordGuard: Sendable {
         switch claimant {
         case .stranger(let name, _, _): microblog.accounts.account(named: name)?.name.text ?? "an unknown user name"
         case .user(let user): user.name.text
-        case .founder, .passkeyHolder: "nobody"
+        case .founder, .bearer: "nobody"
         }
     }
 }

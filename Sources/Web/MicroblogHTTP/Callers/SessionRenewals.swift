@@ -54,6 +54,8 @@ extension WebSessions {
         }
         // A cookie of the former name is not replaced: see `user`.
         guard let secret = await values(nil, context, context.origin.isSecure).first else { return nil }
-        return await cookie(secret, context)
+        // If this server cannot read, a later visit sends the cookie.
+        guard let lifetime = try? await microblog.sessions.browserLifetime(of: user.name) else { return nil }
+        return await cookie(secret, lasting: lifetime, context)
     }
 }

@@ -58,13 +58,24 @@ package struct WebSessions: Sendable {
         } catch let failure as Failure where failure.code == .noLeader {
             // Without a majority, people can read pages as if they were not signed in. Apps get the error, because they would sign people out.
             return nil
+        } catch let problem as BlogError where problem.kind == .notAllowed {
+            // The account is paused, or waits for approval.
+            return nil
         }
         return user?.session.kind == .browser ? user : nil
     }
 
     /// - Parameter secret: an empty one deletes the cookie.
-    package func cookie(_ secret: String, _ context: RequestContext) async -> String {
-        await cookie(nil, secret, for: secret.isEmpty ? 0 : SessionRecord.browserLifetime.wholeSeconds, context)
+    package func cookie(
+        _ secret: String, lasting time: TimeSpan = SessionRecord.browserLifetime, _ context: RequestContext
+    ) async -> String {
+        await cookie(nil, secret, for: secret.isEmpty ? 0 : time.wholeSeconds, context)
+    }
+
+    /// The secret in the cookie by which the browser is signed in.
+    package func secret(_ context: RequestContext) async -> String? {
+        if let secret = await values(nil, context, context.origin.isSecure).first { return secret }
+        return await values(nil, context, false).first
     }
 
     /// - Parameter kind: nil for the cookie by which people are signed in.

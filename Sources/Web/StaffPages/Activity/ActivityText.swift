@@ -36,6 +36,8 @@ enum ActivityText {
         case "sign out": return say("\(who) signed \(about) out everywhere")
         case "password":
             return who == about ? say("\(who) changed their password") : say("\(who) gave \(about) a new password")
+        case "provider": return say("\(who) changed the settings of the provider")
+        case "pause": return say("\(about) was paused, after too long without a sign-in at the provider")
         case "password link": return say("\(who) created a password link for \(about)")
         case "account" where who == about: return say("\(who) deleted their account")
         case "delete account": return say("\(who) deleted the account of \(about)")

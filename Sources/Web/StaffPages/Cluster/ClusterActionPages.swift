@@ -8,8 +8,8 @@ import Raft
 import WebBasics
 import WebPages
 
-/// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect and
-/// asks for the password again, so that neither a slip nor a borrowed browser costs a server.
+/// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect, and
+/// the admin must have signed in recently, so that neither a slip nor a borrowed browser costs a server.
 struct ClusterActionPages: PageArea {
     let parts: PageParts
     private var clusterPages: ClusterPages { ClusterPages(parts: parts) }
@@ -25,11 +25,8 @@ struct ClusterActionPages: PageArea {
                 var (form, target) = try await proposal(kind, context, fields["key"] ?? "", viewer)
                 guard form.problem == nil else { return .form(form, status: .conflict) }
                 do {
-                    let (password, name) = (fields["password"] ?? "", target.name)
-                    try await forms.checkingPassword(user, context) {
-                        try await sessions.confirm(
-                            "cluster-\(kind.rawValue)", about: name, by: user, password: password)
-                    }
+                    let proof = try await identity.proof(of: user, for: form.button ?? "", fields, context)
+                    try await sessions.identity.allow("cluster-\(kind.rawValue)", about: target.name, by: user, proof)
                 } catch { return try .refused(form, error) }
                 switch await cluster.perform(ClusterAction(kind, target.id.rawValue, publicKey: target.publicKey))
                 {
@@ -97,10 +94,7 @@ struct ClusterActionPages: PageArea {
             problem = Self.objection(toRemoving: name, status, say)
         }
         var form = await frames.form(
-            heading, viewer, action: "/cluster/\(kind.rawValue)/\(id)", button: button,
-            fields: [
-                .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
-            ])
+            heading, viewer, action: "/cluster/\(kind.rawValue)/\(id)", button: button)
         form.paragraphs = paragraphs
         if kind == .add { form.hidden.append(.init(name: "key", value: key)) }
         if status.leader == nil {
@@ -109,7 +103,6 @@ struct ClusterActionPages: PageArea {
         // An impossible action gets no button.
         if let problem {
             form.problem = problem
-            form.fields = []
             form.button = nil
         }
         form.links = [.init(text: say("Cancel"), url: "/cluster")]

@@ -7,7 +7,7 @@ import MicroblogHTTP
 import Raft
 import WebPages
 
-/// *Add a machine* and *Replace*. Both ask for the admin's password, because they show a line that gives access to all data.
+/// *Add a machine* and *Replace*. Both need the admin's proof of identity, because they show a line that gives access to all data.
 struct MachinePages: PageArea {
     let parts: PageParts
 
@@ -41,11 +41,9 @@ struct MachinePages: PageArea {
             return .form(form, status: .conflict)
         }
         do {
-            try await forms.checkingPassword(user, context) {
-                try await sessions.confirm(
-                    isReplacing ? "cluster-replace" : "cluster-invite", about: name, by: user,
-                    password: fields["password"] ?? "")
-            }
+            let proof = try await identity.proof(of: user, for: form.button ?? "", fields, context)
+            try await sessions.identity.allow(
+                isReplacing ? "cluster-replace" : "cluster-invite", about: name, by: user, proof)
         } catch { return try .refused(form, error) }
         // This comes first, because the removal cannot be undone.
         guard let invitation = try await cluster.invitation(for: name) else { throw Self.noInvitations }
@@ -78,10 +76,7 @@ struct MachinePages: PageArea {
         var form = await frames.form(
             former.map { say("Replace \($0.name)?") } ?? say("Add a machine"), viewer,
             action: former.map { "/cluster/replace/\($0.id.rawValue)" } ?? "/cluster/invite",
-            button: former.map { say("Replace \($0.name)") } ?? say("Show the line"),
-            fields: [
-                .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
-            ])
+            button: former.map { say("Replace \($0.name)") } ?? say("Show the line"))
         form.paragraphs = [say("You get one line to paste on a new machine, which has Debian and Starling’s package.")]
         form.links = [.init(text: say("Cancel"), url: "/cluster")]
         if let former {
@@ -98,7 +93,7 @@ struct MachinePages: PageArea {
             form.problem = say("The servers have no leader at the moment, so nothing can be changed.")
         }
         // An impossible action gets no button.
-        if form.problem != nil { (form.fields, form.button) = ([], nil) }
+        if form.problem != nil { form.button = nil }
         return form
     }
 }

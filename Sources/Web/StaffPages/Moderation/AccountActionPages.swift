@@ -6,23 +6,22 @@ import Microblog
 import MicroblogHTTP
 import WebPages
 
-/// Actions for which an admin enters their own password: deleting accounts, and downloading a person's data.
+/// Actions for which an admin proves their identity: deleting accounts, and downloading a person's data.
 struct AccountActionPages: PageArea {
     private static let deletion = "/admin/accounts/delete"
 
     let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
-        // The forms on other pages send names, and get this one, which asks for the password.
+        // The forms on other pages send names, and get this one, which asks whether to go on.
         routes.on(.post, Self.deletion) { context in
             let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
             let (names, say) = (form.all("name").map { AccountName($0) }, viewer.say)
             let page = await deletionPage(names, viewer)
-            guard let password = form["password"], !names.isEmpty else { return .form(page) }
+            guard form.isConfirmed, !names.isEmpty else { return .form(page) }
             do {
-                try await forms.checkingPassword(user, context) {
-                    try await accounts.deleteAccounts(names, by: user, password: password)
-                }
+                let proof = try await identity.proof(of: user, for: say("Delete for good"), form, context)
+                try await accounts.deleteAccounts(names, by: user, proof)
             } catch { return try .refused(page, error) }
             let notice = FlashMessage(say("\(names.count) accounts deleted."))
             return try await flash.send(notice, with: .redirect(AdminPage.people.rawValue), to: user, context)
@@ -34,10 +33,8 @@ struct AccountActionPages: PageArea {
             let (form, viewer, user) = try await forms.submitted(context, needs: .admin)
             let account = try accounts.moderatedAccount(context)
             do {
-                try await forms.checkingPassword(user, context) {
-                    try await sessions.confirm(
-                        "export data", about: account.name.text, by: user, password: form["password"] ?? "")
-                }
+                let proof = try await identity.proof(of: user, for: viewer.say("Download"), form, context)
+                try await sessions.identity.allow("export data", about: account.name.text, by: user, proof)
             } catch { return try .refused(await dataPage(of: account, viewer), error) }
             return try ArchiveDownload.response(
                 try await exports.archiveForAdmin(of: account, ArchiveDownload.links(context)), of: account.name.text,
@@ -49,7 +46,7 @@ struct AccountActionPages: PageArea {
         let say = viewer.say
         var page = await frames.form(
             say("Delete \(names.count) accounts?"), viewer, action: Self.deletion, button: say("Delete for good"),
-            fields: [.password(say)], hidden: names.map { ("name", $0.text) })
+            hidden: names.map { ("name", $0.text) } + [("confirmed", "yes")])
         page.paragraphs = [
             say(
                 "Everything that they wrote will be deleted from every server, and nobody can use these names again. This can’t be undone."
@@ -59,7 +56,6 @@ struct AccountActionPages: PageArea {
         page.links = [.init(text: say("Cancel"), url: AdminPage.people.rawValue)]
         if names.isEmpty {
             page.problem = say("Choose somebody first.")
-            page.fields = []
             page.button = nil
         }
         return page
@@ -69,7 +65,7 @@ struct AccountActionPages: PageArea {
         let say = viewer.say
         var page = await frames.form(
             say("Download the data of \(account.name)?"), viewer, action: "/admin/people/\(account.name)/data",
-            button: say("Download"), fields: [.password(say)])
+            button: say("Download"))
         page.paragraphs = [
             say(
                 "For people who ask for their data but cannot sign in, and for courts. The file contains posts for followers, but no direct messages. The activity log will show that you downloaded it."

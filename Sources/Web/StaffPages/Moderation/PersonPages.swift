@@ -20,6 +20,12 @@ struct PersonPages: PageArea {
             try await perform(context) { user, _ in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 _ = try await moderation.signOut(name, by: user)
+                guard try await sessions.identity.ways(of: name).hasPassword else {
+                    return FlashMessage(
+                        say(
+                            "\(name) is signed out everywhere, and has no password. To get in again, they need a link from an admin."
+                        ))
+                }
                 return FlashMessage(say("\(name) is signed out everywhere."))
             }
         }

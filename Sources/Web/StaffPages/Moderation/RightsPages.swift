@@ -7,7 +7,7 @@ import TupleSpace
 import WebBasics
 import WebPages
 
-/// The actions that give somebody another person's account, or all rights. Each asks for the admin's password.
+/// The actions that give somebody another person's account, or all rights. Each needs the admin's proof of identity.
 struct RightsPages: PageArea {
     let parts: PageParts
     private var personPages: PersonPages { PersonPages(parts: parts) }
@@ -26,11 +26,13 @@ struct RightsPages: PageArea {
             let (name, say) = (AccountName(context.parameter("name")), viewer.say)
             let former = accounts.account(named: name)?.role ?? .user
             let isPromotion = role == .admin && former != .admin
-            if isPromotion, form["password"] == nil {
+            if isPromotion, !form.isConfirmed {
                 return .form(try await promotionForm(context, viewer), status: .unprocessableContent)
             }
             return try await personPages.perform(context, form, needs: .admin) { user, _ in
-                if isPromotion { try await forms.confirm(user, password: form["password"], context) }
+                if isPromotion {
+                    _ = try await identity.proof(of: user, for: say("Make \(name) an admin"), form, context)
+                }
                 let account = try await accounts.setRole(role, of: name, by: user).account
                 let label = role.label(say)
                 return FlashMessage(
@@ -45,7 +47,7 @@ struct RightsPages: PageArea {
     private func addPasswordLinks(to routes: inout Routes) {
         viewers.onPage(&routes, "/admin/people/:name/password", needs: .admin) { context, viewer, _ in
             let (say, name) = (viewer.say, try accounts.moderatedAccount(context).name)
-            var page = await passwordForm(
+            var page = await question(
                 say("Forgotten password"), about: name, viewer, action: context.path, button: say("Create a link"))
             page.paragraphs = [
                 "@\(name)",
@@ -57,7 +59,7 @@ struct RightsPages: PageArea {
         routes.on(.post, "/admin/people/:name/password") { context in
             try await personPages.perform(context, needs: .admin) { user, form in
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
-                try await forms.confirm(user, password: form["password"], context)
+                _ = try await identity.proof(of: user, for: say("Create a link"), form, context)
                 let code = try await sessions.makePasswordLink(for: name, by: user)
                 return FlashMessage(
                     say("Send this link to \(name). It works once, within 24 hours, and is shown only now."),
@@ -69,22 +71,19 @@ struct RightsPages: PageArea {
 
     private func promotionForm(_ context: RequestContext, _ viewer: Viewer) async throws -> FormPage {
         let (say, name) = (viewer.say, try accounts.moderatedAccount(context).name)
-        var page = await passwordForm(
+        var page = await question(
             say("Make \(name) an admin?"), about: name, viewer, action: context.path, button: say("Save"))
         page.hidden.append(.init(name: "role", value: Account.Role.admin.rawValue))
         page.paragraphs = [say("Admins can do everything. Their apps have to sign in again.")]
         return page
     }
 
-    private func passwordForm(
+    private func question(
         _ title: String, about name: AccountName, _ viewer: Viewer, action: String, button: String
     ) async -> FormPage {
         let say = viewer.say
         var page = await frames.form(
-            title, viewer, action: action, button: button,
-            fields: [
-                .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
-            ])
+            title, viewer, action: action, button: button, hidden: [("confirmed", "yes")])
         page.links = [.init(text: say("Cancel"), url: PagePath.moderation(of: name))]
         return page
     }

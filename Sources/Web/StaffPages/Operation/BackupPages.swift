@@ -121,10 +121,8 @@ struct BackupPages: PageArea {
             let (fields, viewer, user) = try await forms.submitted(context, needs: .admin)
             let name = context.parameter("name")
             do {
-                try await forms.checkingPassword(user, context) {
-                    try await sessions.confirm(
-                        "backup download", about: name, by: user, password: fields["password"] ?? "")
-                }
+                let proof = try await identity.proof(of: user, for: viewer.say("Download a backup"), fields, context)
+                try await sessions.identity.allow("backup download", about: name, by: user, proof)
                 return Self.download(try await backups.archive(name), name)
             } catch { return try .refused(await downloadForm(context, viewer), error) }
         }
@@ -134,10 +132,7 @@ struct BackupPages: PageArea {
         let (say, name) = (viewer.say, context.parameter("name"))
         var form = await frames.form(
             say("Download a backup"), viewer, action: "\(Self.path)/download/\(PercentCoding.encode(name))",
-            button: say("Download"),
-            fields: [
-                .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
-            ])
+            button: say("Download"))
         form.paragraphs = [
             name,
             say(

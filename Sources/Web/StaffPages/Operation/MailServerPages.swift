@@ -32,7 +32,11 @@ struct MailServerPages: PageArea {
         }
         onMailServerForm(&routes, "\(path)/off") { admin, _, say in
             try await mail.turnOff(by: admin)
-            return say("This site sends no e-mail.")
+            let count = try await mail.dependants()
+            guard count > 0 else { return say("This site sends no e-mail.") }
+            return say(
+                "This site sends no e-mail. Members who have no password, and now need a link from an admin to sign in: \(count)"
+            )
         }
     }
 

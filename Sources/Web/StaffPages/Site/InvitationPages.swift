@@ -22,12 +22,12 @@ struct InvitationPages: PageArea {
                 guard let days = Int(form["days"] ?? "\(Invitation.defaultDays)") else { throw Self.unknown("days") }
                 let groups = form.all("groups").compactMap { GroupID($0) }
                 guard groups.count == form.all("groups").count else { throw Self.unknown("groups") }
+                let say = context.language
                 let invitation = Invitation(as: role, places: places, note: form["note"] ?? "", groups: groups)
                 if role == .admin, user.role == .admin {
-                    try await forms.confirm(user, password: form["password"], context)
+                    _ = try await identity.proof(of: user, for: say("Create an invitation"), form, context)
                 }
                 let code = try await accounts.invite(invitation, days: days, by: user).code ?? ""
-                let say = context.language
                 return FlashMessage(
                     say("Here is your link. Copy it now, because it is not stored."),
                     secret: context.origin.baseURL + PagePath.invitation(code))

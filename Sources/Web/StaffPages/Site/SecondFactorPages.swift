@@ -19,15 +19,20 @@ struct SecondFactorPages: PageArea {
                 return say("Saved")
             }
         }
+        routes.on(.post, "\(path)/provider") { context in
+            try await forms.answer(context, needs: .admin, showing: adminFactorsPage) { user, form in
+                try await sessions.provider.setDays(Int(form["days"] ?? "") ?? 0, by: .user(user))
+                let say = context.language
+                return say("Saved")
+            }
+        }
         routes.on(.post, "\(path)/reset") { context in
             try await forms.answer(context, needs: .admin, showing: adminFactorsPage) { user, form in
                 let (say, name) = (
                     context.language,
                     AccountName((form["name"] ?? "").filter { $0 != "@" && !$0.isWhitespace })
                 )
-                try await forms.checkingPassword(user, context) {
-                    try await sessions.verify(password: form["password"] ?? "", of: user)
-                }
+                _ = try await identity.proof(of: user, for: say("Remove their second factors"), form, context)
                 return try await sessions.enrolment.reset(name, by: .user(user))
                     ? say("\(name) can now sign in with the password alone.") : say("\(name) has no second factor.")
             }
@@ -42,6 +47,7 @@ struct SecondFactorPages: PageArea {
             frame: await frames.frame(say("Second factors"), at: AdminPage.secondFactors.rawValue, viewer),
             tabs: adminTabs.tabs(.secondFactors, viewer), problem: outcome.problem,
             isRequired: try await factors.isRequiredOfStaff(),
+            providerDays: try await sessions.provider.settings().map { "\($0.days)" },
             staff: factors.staff.map {
                 .init(
                     name: $0.account.name.text, role: $0.account.role.label(say), hasFactor: $0.hasFactor)
@@ -61,5 +67,7 @@ struct AdminFactorsView: FramedView {
     var tabs: [PageTab]
     var problem: String?
     var isRequired: Bool
+    /// Nil without a provider.
+    var providerDays: String?
     var staff: [Row]
 }

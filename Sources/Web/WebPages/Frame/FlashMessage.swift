@@ -36,6 +36,8 @@ package struct FlashMessage: Encodable, Sendable {
     package var undo: Undo?
     /// A text to copy, such as a link. Some are shown only once.
     var secret: String?
+    /// Whether the notice links to the pages for a password and a passkey.
+    var offersWaysIn = false
     /// The page that shows the notice, or nil for the page with the form.
     var address: String?
     /// The cookie header that deletes the notice in the browser; nil if no cookie carried it.
@@ -61,7 +63,7 @@ package struct FlashMessage: Encodable, Sendable {
 
     fileprivate var encoded: String {
         let undo = undo.map { [$0.action] + $0.fields.flatMap { [$0.name, Self.short($0)] } } ?? []
-        let parts = [Self.short(text), secret ?? ""] + undo
+        let parts = [Self.short(text), secret ?? ""] + (offersWaysIn ? [""] : undo)
         return Base64URL.encode(parts.joined(separator: String(Self.separator)).utf8)
     }
 
@@ -82,7 +84,8 @@ package struct FlashMessage: Encodable, Sendable {
             .split(separator: Self.separator, omittingEmptySubsequences: false).map(String.init)
         guard parts.count >= 2 else { return nil }
         self.init(parts[0], secret: parts[1].isEmpty ? nil : parts[1])
-        guard parts.count > 2 else { return }
+        offersWaysIn = parts.dropFirst(2) == [""]
+        guard parts.count > 2, !offersWaysIn else { return }
         let fields = stride(from: 3, to: parts.count - 1, by: 2).map {
             Undo.Field(name: parts[$0], value: parts[$0 + 1])
         }

@@ -23,6 +23,8 @@ package struct FormPage: FramedView {
         var isRequired = true
         /// Whether the field holds sentences, and not a name or an address.
         var isProse = false
+        /// Whether phones should show digits.
+        var isNumeric = false
         /// The height of a field with several lines; nil for one line.
         var rows: Int?
         /// The address of a picture that the field is about.
@@ -71,6 +73,27 @@ package struct FormPage: FramedView {
         }
     }
 
+    /// Fields that most people leave empty. The page hides them until the viewer opens their summary.
+    struct Folded: Encodable, Sendable {
+        var summary: String
+        var fields: [Field]
+    }
+
+    /// A second button, which sends the form to another address.
+    struct Alternative: Encodable, Sendable {
+        var text: String
+        var url: String
+    }
+
+    /// A further form. It is folded if it has a summary.
+    struct SecondForm: Encodable, Sendable {
+        var summary: String?
+        var action: String
+        var button: String
+        var hidden: [Hidden] = []
+        var fields: [Field] = []
+    }
+
     package var frame: Frame
     var heading: String
     package var paragraphs: [String] = []
@@ -87,6 +110,13 @@ package struct FormPage: FramedView {
     package var links: [Link] = []
     var help: Help?
     var passkey: PasskeyForm?
+    /// The button that leads to the provider. It is a link, because browsers let no form lead to another site.
+    var provider: Link?
+    /// A code that the viewer must type elsewhere.
+    var digits: String?
+    var folded: Folded?
+    var alternative: Alternative?
+    var second: SecondForm?
 
     package struct Link: Encodable, Sendable {
         var text: String
@@ -112,16 +142,39 @@ extension Response {
         let say = Languages.named(form.frame.language) ?? Languages.english
         guard let (problem, status) = Forms.problem(error, say) else { throw error }
         form.problem = problem
-        if (error as? BlogError)?.canAppeal == true {
-            form.links.insert(.init(text: say("Appeal the suspension"), url: PagePath.appeal), at: 0)
-            form.links.insert(.init(text: say("Download your data"), url: PagePath.suspendedData), at: 1)
+        if let refusal = error as? BlogError, let pass = refusal.suspendedPass {
+            form.links.insert(
+                .init(text: say("Download your data"), url: "\(PagePath.suspendedData)?pass=\(pass)"), at: 0)
+            if refusal.canAppeal {
+                form.links.insert(
+                    .init(text: say("Appeal the suspension"), url: "\(PagePath.appeal)?pass=\(pass)"), at: 0)
+            }
+            return .uncached(.form(form, status: status))
         }
         return .form(form, status: status)
     }
 }
 
 extension FormPage.Field {
-    package static func password(_ say: Language) -> FormPage.Field {
+    static func password(_ say: Language) -> FormPage.Field {
         .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
+    }
+
+    static func newPassword(_ label: String, _ say: Language) -> FormPage.Field {
+        .init(
+            name: "password", label: label, type: "password", autocomplete: "new-password",
+            hint: say("At least \(PasswordRules.length.lowerBound) characters. A few unrelated words work best."))
+    }
+
+    static func userName(_ say: Language) -> FormPage.Field {
+        .init(
+            name: "name", label: say("User name"), autocomplete: "username",
+            hint: say("Letters A to Z, digits and underscores"))
+    }
+
+    static func mailedCode(_ say: Language) -> FormPage.Field {
+        var field = FormPage.Field(name: "digits", label: say("Code from the mail"), autocomplete: "one-time-code")
+        field.isNumeric = true
+        return field
     }
 }

@@ -33,25 +33,6 @@ package struct Forms: PagePart {
         }
     }
 
-    /// Performs an action that needs a signed-in user's password. If it is wrong, the message does not doubt the name,
-    /// as the one for signing in does.
-    @discardableResult
-    package func checkingPassword<T: Sendable>(
-        _ user: SignedInUser, _ context: RequestContext, _ body: @Sendable () async throws -> T
-    ) async throws -> T {
-        do {
-            return try await passwords.check(.user(user), context, body)
-        } catch let problem as BlogError where problem == BlogError.wrongPassword {
-            throw BlogError(.notAllowed, "Your current password is wrong.")
-        }
-    }
-
-    /// Checks the user's password before an action for which a borrowed browser must not be enough.
-    package func confirm(_ user: SignedInUser, password: String?, _ context: RequestContext) async throws {
-        guard let password, !password.isEmpty else { throw BlogError(.invalid, "Enter your password for this.") }
-        try await checkingPassword(user, context) { try await sessions.verify(password: password, of: user) }
-    }
-
     /// Reads a form. Checks that the sender is signed in and has the role, and that the form was made for their
     /// session.
     /// - Parameter form: the form, if it was read already.
@@ -59,7 +40,7 @@ package struct Forms: PagePart {
         _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user
     ) async throws -> (form: Parameters, viewer: Viewer, user: SignedInUser) {
         let form = if let form { form } else { try await Parameters.read(context) }
-        let viewer = try await viewers.viewer(context, sending: form)
+        var viewer = try await viewers.viewer(context, sending: form)
         guard let user = viewer.user else {
             if let page = await sameAgain(context, form, viewer) { throw page }
             _ = try await viewers.signedIn(context, sending: form)
@@ -71,7 +52,11 @@ package struct Forms: PagePart {
             throw await sameAgain(context, form, viewer) ?? error
         }
         try Viewers.check(user, has: role)
-        return (form, viewer, user)
+        guard let held = try await identity.heldForm(namedIn: form, viewer, user, context) else {
+            return (form, viewer, user)
+        }
+        viewer.sent = SentForm(held, to: context.path)
+        return (held, viewer, user)
     }
 
     /// Shows text that the user typed into a form of an earlier session, with a button that sends it again. Returns nil

@@ -1,3 +1,4 @@
+import WebBasics
 import HTTPServer
 import HTTPMessages
 import MicroblogHTTP
@@ -12,6 +13,11 @@ enum WayBack {
             path.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7f })
         else { return "/" }
         return path
+    }
+
+    /// The address of a page that leads back to another.
+    static func link(_ path: String, backTo back: String) -> String {
+        back == "/" ? path : "\(path)?back=\(PercentCoding.encode(back))"
     }
 
     /// The address of this page, for forms that lead back to it.

@@ -21,7 +21,9 @@ struct AppealPages: PageArea {
                 return say("Your appeal is waiting for the moderators.")
             }
         }
-        routes.on(.get, PagePath.appeal) { Response.form(await appealForm(try await viewers.viewer($0))) }
+        routes.on(.get, PagePath.appeal) { context in
+            try await signInForms.page(ofSuspended: context) { await appealForm($0, pass: $1) }
+        }
         routes.on(.post, PagePath.appeal) { try await appealSuspension($0) }
         routes.on(.get, "\(PagePath.appeal)/sent") { context in
             let viewer = try await viewers.viewer(context)
@@ -47,31 +49,40 @@ struct AppealPages: PageArea {
 
     // MARK: - Without a session
 
-    private func appealForm(_ viewer: Viewer) async -> FormPage {
+    private func appealForm(_ viewer: Viewer, pass: String) async -> FormPage {
         let say = viewer.say
         return await frames.form(
             say("Appeal the suspension"), viewer, action: PagePath.appeal, button: say("Send the appeal"),
             fields: [
-                .init(name: "name", label: say("User name"), autocomplete: "username"),
-                .init(name: "password", label: say("Password"), type: "password", autocomplete: "current-password"),
+
                 .init(
                     name: "comment", label: say("Why should the moderators take this back?"),
-                    hint: say("You can appeal each decision once."), isRequired: false, isProse: true, rows: 6),
-            ])
+                    hint: say("You can appeal each decision once."), isRequired: false, isProse: true, rows: 6)
+            ], hidden: [("pass", pass)])
     }
 
     private func appealSuspension(_ context: RequestContext) async throws -> Response {
         let entered = try await Parameters.read(context)
-        let (name, password, text) = (
-            AccountName(entered["name"] ?? ""), entered["password"] ?? "", entered["comment"] ?? ""
-        )
         do {
-            let browser = try await webSessions.knownBrowser(context, name)
-            try await passwords.check(.stranger(name: name, browser: browser), context) {
-                try await decisions.appealSuspension(of: name, password: password, text: text)
-            }
+            try await decisions.appealSuspension(by: proof(in: entered, context), text: entered["comment"] ?? "")
             return .redirect("\(PagePath.appeal)/sent")
-        } catch { return try .refused(await appealForm(try await viewers.viewer(context, sending: entered)), error) }
+        } catch {
+            let form = await appealForm(
+                try await viewers.viewer(context, sending: entered), pass: entered["pass"] ?? "")
+            return try .refused(form, error)
+        }
+    }
+
+    /// The forms of earlier releases carry a name and a password.
+    private func proof(in entered: Parameters, _ context: RequestContext) async throws -> IdentityProof {
+        guard let password = entered["password"] else {
+            return try await sessions.identity.proof(byPass: entered["pass"] ?? "")
+        }
+        let name = AccountName(entered["name"] ?? "")
+        let browser = try await webSessions.knownBrowser(context, name)
+        return try await passwords.check(.stranger(name: name, browser: browser), context) {
+            try await sessions.checkPassword(password, of: name, evenIfSuspended: true)
+        }
     }
 }
 

@@ -1,3 +1,4 @@
+import TupleSpace
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
@@ -12,11 +13,12 @@ struct AccountPages: PageArea {
         viewers.onPage(&routes, SettingsPage.account.rawValue, needs: .user) { await accountPage($1, $2) }
         routes.on(.post, SettingsPage.account.rawValue) { context in
             try await change(context) { user, form in
-                try await forms.checkingPassword(user, context) {
-                    try await sessions.changePassword(
-                        of: user, from: form["old"] ?? "", to: form["password"] ?? "")
-                }
                 let say = context.language
+                let proof = try await identity.proof(
+                    of: user, for: say("Save the password"), form, passwordIn: "old", context)
+                try await passwords.inTurn(context) {
+                    _ = try await sessions.changePassword(of: user, proof, to: form["password"] ?? "")
+                }
                 return say("Your password has been changed, and you are signed out everywhere else.")
             }
         }
@@ -33,9 +35,8 @@ struct AccountPages: PageArea {
         routes.on(.post, "/account/delete") { context in
             let (form, viewer, user) = try await forms.submitted(context)
             do {
-                try await forms.checkingPassword(user, context) {
-                    try await accounts.deleteAccount(of: user, password: form["password"] ?? "")
-                }
+                let proof = try await identity.proof(of: user, for: viewer.say("Delete my account"), form, context)
+                try await accounts.deleteAccount(of: user, proof)
             } catch let problem as BlogError {
                 return await accountPage(viewer, user, .problem(viewer.say(problem)))
             } catch let error as APIError where error.status == .tooManyRequests {
@@ -73,8 +74,12 @@ struct AccountPages: PageArea {
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async -> Response {
         let (frame, head) = await settingsFrames.frame(.account, viewer, outcome)
+        // The label is not worth an error.
+        let hasPassword = (try? await sessions.identity.ways(of: user.name, .local).hasPassword) ?? true
+        let say = viewer.say
         let view = AccountView(
-            frame: frame, settings: head, name: user.name.text, canInvite: user.role >= .moderator)
+            frame: frame, settings: head, name: user.name.text,
+            button: hasPassword ? say("Change password") : say("Choose a password"), canInvite: user.role >= .moderator)
         return .page(view, template: "password", status: outcome.status)
     }
 }
@@ -83,6 +88,7 @@ struct AccountView: FramedView {
     var frame: Frame
     var settings: SettingsHead
     var name: String
+    var button: String
     let passwordLength = PasswordRules.length.lowerBound
     var canInvite: Bool
 }

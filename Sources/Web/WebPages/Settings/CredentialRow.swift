@@ -23,7 +23,8 @@ struct CredentialRow: Encodable, Sendable {
         switch credential.kind {
         case .mailbox: page = Mailbox.settingsPath
         case .passkey: page = SettingsPage.security.rawValue
-        case .newMailbox, .mailedPasswordLink, .adminsPasswordLink, .passwordLinkForOthers, .invitation,
+        case .provider: break
+        case .newMailbox, .mailedPasswordLink, .mailedCode, .adminsPasswordLink, .passwordLinkForOthers, .invitation,
             .calendarAddress, .unfinishedSignIn, .token:
             endURL = credential.tuple.map { "/account/credentials/\($0.id)/end" }
         }
@@ -31,7 +32,9 @@ struct CredentialRow: Encodable, Sendable {
 
     private static func words(for kind: AccountCredential.Kind, _ say: Language) -> (name: String, power: String) {
         switch kind {
-        case .mailbox: (say("E-mail address"), say("Can set a new password"))
+        case .mailbox: (say("E-mail address"), say("Can sign in"))
+        case .mailedCode: (say("Code from the mail"), say("Can sign in"))
+        case .provider: (say("Your team’s provider"), say("Can sign in"))
         case .newMailbox: (say("E-mail address"), say("Not confirmed yet"))
         case .mailedPasswordLink, .adminsPasswordLink: (say("Password link"), say("Can set a new password"))
         case .passwordLinkForOthers: (say("Password link"), say("Can set somebody else’s password"))

@@ -28,6 +28,7 @@ struct DevicePages: PageArea {
                 return say("That no longer works.")
             }
         }
+        routes.on(.post, "/account/keys") { try await createKey($0) }
         routes.on(.post, "/account/push") { context in
             try await forms.answer(context, showing: devicesPage) { user, form in
                 let say = context.language
@@ -52,6 +53,19 @@ struct DevicePages: PageArea {
                 let say = context.language
                 return say("You are signed out everywhere else.")
             }
+        }
+    }
+
+    /// People without a password have no other way to a key.
+    private func createKey(_ context: RequestContext) async throws -> Response {
+        try await forms.reply(to: context, showing: devicesPage) { user, form in
+            let say = context.language
+            let proof = try await identity.proof(of: user, for: say("Create a key"), form, context)
+            let key = try await sessions.makeKey(for: user, proof, application: form.line("application") ?? "A program")
+            let command = "starling login \(user.name) --key"
+            return FlashMessage(
+                say("Copy this key now, because it is not stored. This command asks for it: \(command)"),
+                secret: key.secret)
         }
     }
 

@@ -12,29 +12,10 @@ struct MailboxPages: PageArea {
         let (path, addresses) = (SettingsPage.email.rawValue, mail.addresses)
         viewers.onPage(&routes, path, needs: .user) { try await mailboxPage($1, $2, .none) }
         onMailboxForm(&routes, path) { user, form, context in
-            try await forms.checkingPassword(user, context) {
-                try await addresses.add(
-                    form["address"] ?? "", language: context.language, password: form["password"] ?? "",
-                    for: user
-                )
-            }
+            let say = context.language
+            let proof = try await identity.proof(of: user, for: say("Change my address"), form, context)
+            try await addresses.add(form["address"] ?? "", language: say, proof, for: user)
             return Phrase("A link is on its way. Open it to confirm the address.")
-        }
-        // Opening the link changes nothing, because mail scanners open links, too.
-        viewers.onPage(&routes, "\(path)/confirm", needs: .user) { context, viewer, user in
-            let (code, say) = (try context.query(allowing: "code")["code"] ?? "", viewer.say)
-            var page = await frames.form(
-                say("Confirm your e-mail address"), viewer, action: "\(path)/confirm", button: say("Confirm"),
-                hidden: [("code", code)])
-            do {
-                page.paragraphs = [try await addresses.mailbox(confirmedBy: code, for: user).address]
-            } catch let problem as BlogError { return try await mailboxPage(viewer, user, .problem(say(problem))) }
-            page.frame.path = WayBack.address(context)
-            return .form(page)
-        }
-        onMailboxForm(&routes, "\(path)/confirm") { user, form, _ in
-            try await addresses.confirm(form["code"] ?? "", for: user)
-            return Phrase("Saved")
         }
         onMailboxForm(&routes, "\(path)/options") { user, form, context in
             let language = Languages.named(form["language"] ?? "") ?? context.language
@@ -44,9 +25,9 @@ struct MailboxPages: PageArea {
             return Phrase("Saved")
         }
         onMailboxForm(&routes, "\(path)/remove") { user, form, context in
-            try await forms.checkingPassword(user, context) {
-                try await addresses.remove(password: form["password"] ?? "", for: user)
-            }
+            let say = context.language
+            try await addresses.remove(
+                identity.proof(of: user, for: say("Remove my address"), form, context), for: user)
             return Phrase("Saved")
         }
     }
@@ -62,13 +43,13 @@ struct MailboxPages: PageArea {
         }
     }
 
-    private func mailboxPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+    func mailboxPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let (frame, head) = await settingsFrames.frame(.email, viewer, outcome)
         let mailbox = try await mail.addresses.confirmed(of: user.name)
-        let unconfirmed = try await mail.addresses.unconfirmed(of: user.name)
+        let waiting = await AddressConfirmationPages(parts: parts).waiting(for: user, viewer.say)
         let view = MailboxView(
             frame: frame, settings: head, isOn: mail.isOn, address: mailbox?.address,
-            unconfirmed: unconfirmed?.address, isRemovable: mailbox != nil || unconfirmed != nil,
+            waitingAddress: waiting, isRemovable: mailbox != nil || waiting != nil,
             mailLanguages: Languages.all.map {
                 Choice(value: $0.code, label: $0.name, isChosen: $0.code == mailbox?.language)
             },
@@ -83,22 +64,10 @@ struct MailboxView: FramedView {
     var settings: SettingsHead
     var isOn: Bool
     var address: String?
-    var unconfirmed: String?
+    var waitingAddress: WaitingAddressView?
     var isRemovable: Bool
     var mailLanguages: [Choice]
     var isStaff: Bool
     var getsStaffMail: Bool
     var getsMissedMail: Bool
-}
-
-extension FormPage.Field {
-    /// The optional address in the sign-up form.
-    static func newAddress(_ say: Language) -> FormPage.Field {
-        .init(
-            name: "email", label: say("E-mail address"), type: "email", autocomplete: "email",
-            hint: say(
-                "Optional. Confirm it with the link that we send you, and you get news and cancellations by mail. Other members never see it."
-            ),
-            isRequired: false)
-    }
 }

@@ -40,9 +40,7 @@ struct MovingPages: PageArea {
             let confirmation = await confirmation(ofMoveTo: address, viewer, user)
             guard form.flag("confirmed") else { return .form(confirmation) }
             do {
-                try await forms.checkingPassword(user, context) {
-                    try await sessions.verify(password: form["password"] ?? "", of: user)
-                }
+                _ = try await identity.proof(of: user, for: viewer.say("Move my followers"), form, context)
                 try await federation.move(to: address, as: user)
             } catch {
                 return try .refused(confirmation, error)
@@ -71,7 +69,7 @@ struct MovingPages: PageArea {
         let (say, path) = (viewer.say, SettingsPage.moving.rawValue)
         var page = await frames.form(
             say("Move to \(String(address.prefix(200)))?"), viewer, action: "\(path)/away",
-            button: say("Move my followers"), fields: [.password(say)],
+            button: say("Move my followers"),
             hidden: [("to", address), ("confirmed", "yes")])
         page.frame.path = path
         page.points = [

@@ -21,27 +21,24 @@ struct SecurityPages: PageArea {
         var viewer: Viewer
         var user: SignedInUser
 
-        var password: String { form["password"] ?? "" }
         var ticket: String { form["ticket"] ?? "" }
     }
 
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, Self.security, needs: .user) { try await securityPage($0, $1, $2) }
-        afterPassword(&routes, "passkey", heading: { say in say("Add a passkey") }) { change in
-            Response.form(
-                try await passkeyPage(
-                    change, ticket: try await enrolment.begin(for: change.user, password: change.password)))
+        afterProof(&routes, "passkey", label: { say in say("Add a passkey") }) { change, proof in
+            Response.form(try await passkeyPage(change, ticket: try await enrolment.begin(for: change.user, proof)))
         }
-        afterPassword(&routes, "app", heading: { say in say("Add an authenticator app") }) { change in
-            try await appPage(change, ticket: try await enrolment.begin(for: change.user, password: change.password))
+        afterProof(&routes, "app", label: { say in say("Add an authenticator app") }) { change, proof in
+            try await appPage(change, ticket: try await enrolment.begin(for: change.user, proof))
         }
-        afterPassword(&routes, "codes", heading: { say in say("Replace your recovery codes") }) { change in
-            try await saved(
-                change, codes: try await enrolment.renewRecoveryCodes(of: change.user, password: change.password))
+        afterProof(&routes, "codes", label: { say in say("Replace your recovery codes") }, asksFirst: true) {
+            change, proof in
+            try await saved(change, codes: try await enrolment.renewRecoveryCodes(of: change.user, proof))
         }
-        afterPassword(&routes, "remove", heading: { say in say("Remove a second factor") }) { change in
-            try await enrolment.remove(
-                change.form["id"].map { .passkey(id: $0) } ?? .app, of: change.user, password: change.password)
+        afterProof(&routes, "remove", label: { say in say("Remove a second factor") }, asksFirst: true) {
+            change, proof in
+            try await enrolment.remove(change.form["id"].map { .passkey(id: $0) } ?? .app, of: change.user, proof)
             return try await saved(change)
         }
         onChange(&routes, "passkey/add") { change in
@@ -79,24 +76,25 @@ struct SecurityPages: PageArea {
         }
     }
 
-    /// Adds the route of a button that first asks for the password. The body must check it.
-    private func afterPassword(
-        _ routes: inout Routes, _ name: String, heading: @escaping @Sendable (Language) -> String,
-        _ body: @escaping @Sendable (Change) async throws -> Response
+    /// Adds the route of a button that needs a proof of identity.
+    /// - Parameter asksFirst: whether a slip could destroy something.
+    private func afterProof(
+        _ routes: inout Routes, _ name: String, label: @escaping @Sendable (Language) -> String,
+        asksFirst: Bool = false,
+        _ body: @escaping @Sendable (Change, IdentityProof) async throws -> Response
     ) {
         onChange(&routes, name) { change in
             let say = change.viewer.say
             var page = await frames.form(
-                heading(say), change.viewer, action: change.context.path, button: say("Continue"),
-                fields: [.password(say)],
-                hidden: change.form["id"].map { [("id", $0)] } ?? [])
+                label(say), change.viewer, action: change.context.path, button: say("Continue"),
+                hidden: [("confirmed", "yes")] + (change.form["id"].map { [("id", $0)] } ?? []))
             page.frame.path = Self.security
             page.links = [.init(text: say("Cancel"), url: Self.security)]
-            guard change.form["password"] != nil else { return .form(page) }
-            do { return try await forms.checkingPassword(change.user, change.context) { try await body(change) } } catch
-            {
-                return try .refused(page, error)
-            }
+            guard !asksFirst || change.form.isConfirmed else { return .form(page) }
+            do {
+                return try await body(
+                    change, identity.proof(of: change.user, for: label(say), change.form, change.context))
+            } catch { return try .refused(page, error) }
         }
     }
 

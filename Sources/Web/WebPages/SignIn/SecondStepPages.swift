@@ -23,10 +23,11 @@ struct SecondStepPages: PageArea {
             let entered = try await Parameters.read(context)
             let (viewer, back) = (try await viewers.viewer(context), WayBack.own(entered["back"]))
             do {
-                let session = try await passwords.check(.passkeyHolder, context) {
+                let arrival = try await providerPages.arrival(context, back: back)
+                let session = try await passwords.check(.bearer, context) {
                     let response = try PasskeyResponse(
                         entered["passkey"] ?? "", to: .authentication, at: RelyingParty(context))
-                    return try await sessions.signIn(with: response, application: context.userAgent)
+                    return try await sessions.signIn(with: response, application: context.userAgent, linking: arrival)
                 }
                 return try await proceed(.done(session), viewer, context, to: back)
             } catch { return try .refused(await signInForms.form(viewer, context, back: back), error) }
@@ -42,10 +43,30 @@ struct SecondStepPages: PageArea {
         case .pending(let pending):
             return Response.uncached(Response.form(await secondStepForm(pending, viewer, context, back: back)))
         case .done(let session):
-            // A browser has one user at a time. The new user stays signed in, even if the former one cannot be signed out.
-            if let former = viewer.user { try? await sessions.signOut(former) }
-            return try await webSessions.welcome(session, context, to: back)
+            return try await welcome(session, context, to: back, keepsSession: back == IdentityPages.path)
         }
+    }
+
+    /// - Parameter keepsSession: whether a browser that is signed in to the same account keeps its session.
+    func welcome(_ session: NewSession, _ context: RequestContext, to back: String, keepsSession: Bool) async throws
+        -> Response
+    {
+        guard back != ProviderPages.linkingPath else {
+            var response = try await welcome(
+                session, context, to: providerPages.backAfterLinking(context), keepsSession: false)
+            response.headers[values: .setCookie].append(await providerPages.endOfArrival(context))
+            return response
+        }
+        // The sign-in may have ended a pause, so the browser's former session may be valid again.
+        if let former = try await webSessions.user(context), former.session.digest != session.user.session.digest {
+            if keepsSession, former.name == session.user.name {
+                try await sessions.identity.keep(former, insteadOf: session.user)
+                return .redirect(back == "/" ? "/home" : back)
+            }
+            // A browser has one user at a time. The new user stays signed in, even if the former one cannot be signed out.
+            try? await sessions.signOut(former)
+        }
+        return try await webSessions.welcome(session, context, to: back)
     }
 
     private func secondStep(_ context: RequestContext) async throws -> Response {
@@ -58,15 +79,18 @@ struct SecondStepPages: PageArea {
         } catch { return try .refused(await signInForms.form(viewer, context, back: back), error) }
         do {
             let browser = try await webSessions.knownBrowser(context, pending.name)
+            let arrival = try await providerPages.arrival(context, back: back)
             let session = try await passwords.check(.stranger(name: pending.name, browser: browser), context) {
                 let passkey = try entered["passkey"].map {
                     try PasskeyResponse($0, to: .authentication, at: RelyingParty(context))
                 }
                 return try await sessions.finish(
                     pending, with: passkey.map(FactorResponse.passkey) ?? .code(entered["code"] ?? ""),
-                    application: context.userAgent)
+                    application: context.userAgent, linking: arrival)
             }
             return try await proceed(.done(session), viewer, context, to: back)
+        } catch let refusal as BlogError where refusal.suspendedPass != nil {
+            return try .refused(await signInForms.form(viewer, context, back: back), refusal)
         } catch {
             return Response.uncached(
                 try Response.refused(await secondStepForm(pending, viewer, context, back: back), error))

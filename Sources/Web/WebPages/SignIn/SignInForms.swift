@@ -10,34 +10,67 @@ struct SignInForms: PagePart {
     let parts: PageParts
 
     func form(_ viewer: Viewer, _ context: RequestContext, back: String) async -> FormPage {
+        // A server that cannot read shows the usual form. Sending it reports the error.
+        let provider = try? await sessions.provider.settings()
+        let linking = await providerPages.linkingNotice(context, back: back, viewer.say)
+        var form = await passwordForm(viewer, context, back: back)
+        guard let provider else { return form }
+        let say = viewer.say
+        if !linking.isEmpty {
+            form.paragraphs = linking
+            form.links = [.init(text: say("Cancel"), url: "/login")]
+            return form
+        }
+        form.provider = link(to: provider, back: back, say)
+        if provider.isOnlyWay {
+            (form.fields, form.button, form.passkey, form.alternative, form.help, form.links) = (
+                [], nil, nil, nil, nil, []
+            )
+        }
+        return form
+    }
+
+    func link(to provider: ProviderSettings, back: String, _ say: Language) -> FormPage.Link {
+        .init(text: say("Sign in through \(provider.label)"), url: WayBack.link(ProviderPages.path, backTo: back))
+    }
+
+    /// Nil if browsers make no passkeys at this address.
+    func passkeyForm(_ context: RequestContext, _ say: Language) -> PasskeyForm? {
+        let party = RelyingParty(context)
+        guard party.allowsPasskeys else { return nil }
+        return PasskeyForm(
+            action: "/login/passkey", button: say("Use a passkey"), options: party.requestOptions(),
+            explainsAbsence: false)
+    }
+
+    private func passwordForm(_ viewer: Viewer, _ context: RequestContext, back: String) async -> FormPage {
         let say = viewer.say
         var form = await frames.form(
             say("Sign in"), viewer, action: "/login", button: say("Sign in"),
             fields: [
                 .init(
-                    name: "name", label: say("User name"), autocomplete: "username",
-                    hint: mail.isOn ? say("Or your confirmed e-mail address") : nil),
+                    name: "name", label: mail.isOn ? say("User name or e-mail address") : say("User name"),
+                    autocomplete: "username"),
                 .init(name: "password", label: say("Password"), type: "password", autocomplete: "current-password"),
             ], hidden: [("back", back)])
+        if mail.addresses.replacePasswords {
+            form.alternative = .init(text: say("Send me a link"), url: MailedLinkPages.path)
+            form.fields[1].hint = say("No password? Leave this empty, and press “Send me a link”.")
+        }
         if !viewer.hasAccounts {
             form.problem = say("There are no accounts here yet. This server’s log says how to create the first one.")
         }
-        if let user = viewer.user {
+        if let user = viewer.user, back != IdentityPages.path {
             form.paragraphs = [
                 say(
                     "You are signed in as \(user.name). If somebody else signs in now, \(user.name) is signed out in this browser."
                 )
             ]
         }
-        let party = RelyingParty(context)
-        if party.allowsPasskeys, sessions.secondFactors.areInUse {
-            form.passkey = PasskeyForm(
-                action: "/login/passkey", button: say("Use a passkey"), options: party.requestOptions(),
-                explainsAbsence: false)
-        }
+        if sessions.secondFactors.areInUse { form.passkey = passkeyForm(context, say) }
         // Keep `back`, because an app may wait for the new user to return.
         form.links = [
-            .init(text: say("Sign up"), url: "/signup" + (back == "/" ? "" : "?back=\(PercentCoding.encode(back))"))
+            .init(text: say("Sign up"), url: WayBack.link("/signup", backTo: back))
         ]
         form.frame.path = "/login?back=\(PercentCoding.encode(back))"
         if form.frame.signIn != nil { form.frame.signIn = form.frame.path }
@@ -47,7 +80,7 @@ struct SignInForms: PagePart {
                 contact.url.map { PostView.anchor($0, "", HTML(text: contact.text)) }
                 ?? accounts.withLinks(contact.text)
             let request = PostView.filled(say("Ask for a new one: \(PostView.hole)"), link)
-            let html = (linkToPasswordMail(say) + [request] + howToAsk(say).map(HTML.init(text:))).joined(
+            let html = (linkToPasswordMail(say, back: back) + [request] + howToAsk(say).map(HTML.init(text:))).joined(
                 separator: "<br>")
             form.help = .init(question: say("Forgot your password?"), html: html)
         }
@@ -70,9 +103,29 @@ struct SignInForms: PagePart {
     }
 
     /// The HTML that leads from the sign-in page to this one; nothing if the site sends no mail.
-    private func linkToPasswordMail(_ say: Language) -> [HTML] {
+    private func linkToPasswordMail(_ say: Language, back: String) -> [HTML] {
         guard mail.isOn else { return [] }
-        return [PostView.anchor("/forgot-password", "", HTML(text: say("Get a link by e-mail")))]
+        return [
+            PostView.anchor(
+                WayBack.link(MailedLinkPages.path, backTo: back), "", HTML(text: say("Get a link by e-mail")))
+        ]
+    }
+
+    /// A page for suspended people. Without a valid pass, they sign in first.
+    func page(ofSuspended context: RequestContext, _ form: (Viewer, _ pass: String) async -> FormPage) async throws
+        -> Response
+    {
+        let (pass, viewer) = (try context.query(allowing: "pass")["pass"] ?? "", try await viewers.viewer(context))
+        do { _ = try await sessions.identity.proof(byPass: pass) } catch let problem as BlogError
+            where problem.kind == .notAllowed
+        {
+            var page = await self.form(viewer, context, back: "/")
+            page.paragraphs = [viewer.say(problem)]
+            return .form(page)
+        }
+        var page = await form(viewer, pass)
+        page.frame.path = WayBack.address(context)
+        return .uncached(.form(page))
     }
 
     /// The page for somebody who cannot sign in until the moderators have answered.

@@ -8,8 +8,9 @@ extension WebSessions {
     func welcome(_ signedIn: NewSession, _ context: RequestContext, to back: String = "/") async throws
         -> Response
     {
-        Response.redirect(
-            back == "/" ? "/home" : back, cookies: await cookie(signedIn.secret, context),
+        let lifetime = try await microblog.sessions.browserLifetime(of: signedIn.user.name)
+        return Response.redirect(
+            back == "/" ? "/home" : back, cookies: await cookie(signedIn.secret, lasting: lifetime, context),
             try await knownBrowserCookie(context, signedIn.user.name))
     }
 

@@ -16,6 +16,7 @@ struct HomePages: PageArea {
             let hasUsers = try await accounts.hasAccounts() || webSessions.isDemo
             guard hasUsers else { return .redirect("/") }
             let (viewer, user) = try await viewers.signedIn(context)
+            if let round = try await providerPages.renewal(for: user, context) { return round }
             return .page(try await homeView(context, viewer, user), template: "timeline")
         }
         seenReports.addRoutes(to: &routes)
@@ -50,6 +51,7 @@ struct HomePages: PageArea {
                     title: next.title, time: next.start.words(say), url: PagePath.id(ofPost: next.id))
             }
             view.newcomer = await newcomerSteps.newcomer(viewer)
+            view.waitingAddress = await AddressConfirmationPages(parts: parts).waiting(for: user, say)
             timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
         }
         return view

@@ -1,3 +1,4 @@
+import TupleSpace
 import HTTPMessages
 import HTTPServer
 import Localization
@@ -108,7 +109,9 @@ struct NewcomerSteps: PageArea {
 
     private func recoveryStep(of user: SignedInUser, _ say: Language) async -> NewcomerView.Step? {
         let isDone = mail.isOn ? await hasAddress(user) : secondFactors.areInUse(by: user.name)
-        guard !isDone else { return nil }
+        guard !isDone, (try? await sessions.identity.ways(of: user.name, .local).hasProvider) == false else {
+            return nil
+        }
         var step = NewcomerView.Step(
             id: NewcomerStep.recovery.rawValue, heading: say("Keep your way back in"),
             text: say("With a passkey, a forgotten password does not lock you out."),
@@ -122,6 +125,9 @@ struct NewcomerSteps: PageArea {
 
     /// True if that cannot be read, because Home must work without a majority.
     private func hasAddress(_ user: SignedInUser) async -> Bool {
-        do { return try await mail.addresses.confirmed(of: user.name) != nil } catch { return true }
+        do {
+            if try await mail.addresses.confirmed(of: user.name) != nil { return true }
+            return try await mail.addresses.unconfirmed(of: user.name) != nil
+        } catch { return true }
     }
 }

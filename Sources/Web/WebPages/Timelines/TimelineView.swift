@@ -47,6 +47,7 @@ package struct TimelineView: FramedView {
     var listURL: String?
     /// The help that the home page offers to new users.
     var newcomer: NewcomerView?
+    var waitingAddress: WaitingAddressView?
     var nextEvent: NextEvent?
     /// The button that follows a topic.
     var follow: RelationButton?

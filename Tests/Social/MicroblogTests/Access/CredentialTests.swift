@@ -15,11 +15,11 @@ struct CredentialTests {
     /// The records that look like credentials, by the reason why they have no kind. A space stands for its records without a tag.
     private static let exempt: [String: [String]] = [
         "is replaced or ended by every recovery, and has a page of its own": ["scrypt", "sessions"],
-        "ends with its session": ["push"],
+        "ends with its session, or with the password": ["push", "held form", "recent sign-in"],
         "is shown to anybody who asks": ["acme-challenges", "granted"],
         "belongs to an operator": ["data"],
         "belongs to no account": [
-            "sign-up", "sign-up mailbox", "password request", "restored factors", "news mail start",
+            "sign-up", "sign-up mailbox", "password request", "restored factors", "news mail start", "provider",
         ],
         "counts or remembers, and lets nobody in": [
             "code attempt", "used ticket", "mail marker", "mail quota", "mailed news",
@@ -63,6 +63,9 @@ struct CredentialTests {
                 client: "c", application: "an app", redirect: "app://", scopes: .all, challenge: "")
             _ = try await blog.sessions.grant(grant, by: bob)
         case .passkey: _ = try await TestAuthenticator(account: bob.account.id).register(for: bob, at: blog)
+        case .mailedCode:
+            try await write(SignInCode("12345678", mailedTo: mailbox.address, of: "bob", link: Secret().digest).fields)
+        case .provider: try await write(ProviderIdentity.fields(of: "bob", issuer: "https://id.example", subject: "1"))
         case .token:
             _ = try await blog.database.admin.setToken(TokenRecord(digest: Secret().digest, user: "bob", roles: []))
         }
@@ -105,11 +108,11 @@ struct CredentialTests {
             let notices = blog.index.read { $0.notificationFeed.notifications(of: "bob") }.count {
                 if case .event(.recovered, _, _)? = blog.notifications.accountNotice($0) { true } else { false }
             }
-            #expect(notices == (way == "mail" ? 3 : 4))
+            #expect(notices == (way == "mail" ? 4 : 5))
         }
     }
 
-    @Test("Only their owner revokes single ones, and an address needs the password")
+    @Test("Only their owner revokes single ones, and neither the address nor the provider")
     func revoking() async throws {
         try await use { test, bob in
             let credentials = test.microblog.sessions.credentials
@@ -117,7 +120,7 @@ struct CredentialTests {
             for id in ids { try await credentials.end(id, of: test.signIn("mallory")) }
             #expect(try await kinds(test) == Kind.allCases)
             for id in ids { try await credentials.end(id, of: bob) }
-            #expect(try await kinds(test) == [.mailbox, .passkey, .token])
+            #expect(try await kinds(test) == [.mailbox, .passkey, .provider, .token])
         }
     }
 

@@ -21,7 +21,7 @@ struct StoredSecretTests {
     }
 
     private func addApp(for user: SignedInUser, _ blog: Microblog) async throws -> AuthenticatorKey {
-        let ticket = try await blog.sessions.enrolment.begin(for: user, password: TestMicroblog.password)
+        let ticket = try await blog.sessions.enrolment.begin(for: user, blog.proof(of: user))
         let key = try await blog.sessions.enrolment.appKey(for: user, ticket: ticket)
         _ = try await blog.sessions.enrolment.addApp(
             for: user, ticket: ticket, code: key.code(at: AuthenticatorKey.step(at: blog.clock.now)) ?? "")

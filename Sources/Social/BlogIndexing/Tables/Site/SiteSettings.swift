@@ -20,6 +20,8 @@ package final class SiteSettings: IndexTable {
     @exclusivity(unchecked) private var secretVersions: [Int: [UInt8]] = [:]
     @exclusivity(unchecked) private var mailMarker = Latest<Void>()
     @exclusivity(unchecked) private var spamFilter = Latest<SpamFilter>()
+    /// By account key.
+    @exclusivity(unchecked) package private(set) var providerVisits: [String: ProviderVisit] = [:]
 
     private static let undescribedSite = Site()
 
@@ -31,6 +33,10 @@ package final class SiteSettings: IndexTable {
         secretVersions.isEmpty ? secret : secretVersions.max { $0.key < $1.key }?.value
     }
     package var sendsMail: Bool { mailMarker.id != nil }
+    /// Whether the account has no access until its owner signs in at the provider.
+    package func isPaused(_ name: AccountName) -> Bool {
+        !providerVisits.isEmpty && providerVisits[name.key]?.state == .paused
+    }
     /// Nil unless an admin has made rules against spam.
     package var spam: SpamFilter? { spamFilter.value }
     package var servedAddresses: [TupleID: ServedAddress].Values { addresses.values }
@@ -56,6 +62,10 @@ package final class SiteSettings: IndexTable {
             addresses[id] = isPresent ? address : nil
         } else if MailSettings.markerLayout.matches(fields) {
             mailMarker.apply((), id, isPresent: isPresent)
+        } else if let visit = ProviderVisit(fields) {
+            if isPresent || providerVisits[visit.name.key] == visit {
+                providerVisits[visit.name.key] = isPresent ? visit : nil
+            }
         } else if let bytes = ClusterSecret.layout.row(fields)?[.bytes].bytes {
             secrets.apply(bytes, id, isPresent: isPresent)
         } else if let (number, bytes) = SecretVersion.read(fields) {

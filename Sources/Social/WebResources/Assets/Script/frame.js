@@ -39,11 +39,11 @@ for (const field of all("[type=password][autocomplete=new-password]")) {
   field.after(button);
 }
 
-// The sign-up suggests a user name, until the newcomer writes one.
+// If the sign-up needs a user name, it suggests one, until the newcomer writes one.
 const signUp = document.querySelector('[action="/signup"]')?.elements;
 let suggestedName = "";
 signUp?.display_name?.addEventListener("input", ({ target }) => {
-  if (signUp.name.value !== suggestedName) return;
+  if (!signUp.name.required || signUp.name.value !== suggestedName) return;
   suggestedName = target.value.trim().toLowerCase().normalize("NFKD").replace(/\s+/g, "_").replace(/\W/g, "").replace(/^_+/, "").slice(0, 30);
   signUp.name.value = suggestedName;
 });

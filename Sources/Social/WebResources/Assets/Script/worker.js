@@ -13,8 +13,8 @@ self.addEventListener("fetch", (event) => {
   const { method, mode, url, headers, referrer } = event.request;
   if (mode === "navigate") freeConnections();
   else if (isRemoteFile(event.request)) event.respondWith(poll(event.request));
-  // Leave downloads to the browser, because their files may be large.
-  if (mode !== "navigate" || method !== "GET" || /^\/(account\/data$|files\/)/.test(new URL(url).pathname)) return;
+  // Leave downloads to the browser, because their files may be large. A provider's code works once, so it must not be repeated.
+  if (mode !== "navigate" || method !== "GET" || /^\/(account\/data$|files\/|login\/provider)/.test(new URL(url).pathname)) return;
   const show = async () => {
     try {
       // Forms lead back to the referrer. Unless it is given, the browser names this script instead.
