@@ -47,7 +47,8 @@ package struct OpenIDClient: Sendable {
         switch prompt {
         case .usual: break
         case .silent: fields += [("prompt", "none")]
-        case .again: fields += [("prompt", "login"), ("max_age", "0")]
+        // `max_age` obliges the provider to send `auth_time`. Glewlwyd refuses 0.
+        case .again: fields += [("prompt", "login"), ("max_age", "600")]
         }
         let endpoint = provider.authorizationEndpoint
         return endpoint + (endpoint.contains("?") ? "&" : "?") + Self.encode(fields)

@@ -56,7 +56,7 @@ struct OperatorActionTests {
         }
     }
 
-    @Test("An operator sets the provider, and turning it off resumes a paused account and its key")
+    @Test("An operator sets the provider, and turning it off resumes paused accounts, with their keys and links")
     func provider() async throws {
         try await withCommand { command, site in
             let address = ServedAddress(server: "a", address: "https://blog.example")
@@ -72,6 +72,17 @@ struct OperatorActionTests {
             try await command.sessions.provider.setDays(30, by: Self.staff)
             #expect(try await site.blog.sessions.provider.settings()?.days == 30)
 
+            _ = try await command.accounts.change("carol", byOperator: Self.name, role: .admin)
+            let carol = try await site.test.signIn("carol")
+            let invitation = try await site.blog.accounts.invite(as: .admin, by: carol)
+            let link = try await site.blog.sessions.makePasswordLink(for: "mallory", by: carol)
+            var leaver = ProviderVisit(of: "carol", at: command.clock.now)
+            leaver.state = .paused
+            try await site.blog.database.commit(BlogTransaction(leaver.replacement))
+            await expectProblem(.notAllowed) { try await site.blog.accounts.check(invitation: invitation) }
+            await expectProblem(.notAllowed) { _ = try await site.blog.sessions.account(choosingPasswordBy: link) }
+            let bobsLink = try await site.blog.sessions.makePasswordLink(for: "bob", by: site.alice)
+
             var visit = ProviderVisit(of: "bob", at: command.clock.now)
             (visit.state, visit.keys) = (.paused, [key.user.session.digest])
             try await site.blog.database.commit(BlogTransaction(visit.replacement))
@@ -80,7 +91,13 @@ struct OperatorActionTests {
             await expectProblem(.notAllowed) { _ = try await site.blog.sessions.user(showing: key.secret) }
             await expectProblem(.notAllowed) { _ = try await site.test.signIn("bob") }
 
+            await expectProblem(.notAllowed) {
+                _ = try await site.blog.sessions.choosePassword("quite another horse", by: bobsLink)
+            }
+
             try await command.sessions.provider.turnOff(byOperator: Self.name)
+            try await site.blog.accounts.check(invitation: invitation)
+            _ = try await site.blog.sessions.account(choosingPasswordBy: link)
             #expect(try await command.database.admin.allTokens().map(\.digest) == visit.keys)
             #expect(try await site.blog.sessions.user(showing: key.secret)?.name == "bob")
             #expect(try await command.mail.dependants() == 0)

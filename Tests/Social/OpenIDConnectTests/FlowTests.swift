@@ -20,7 +20,7 @@ struct FlowTests {
         #expect(address(FakeProvider(), .usual) == usual)
         #expect(address(FakeProvider(), .usual, scopes: ["openid", "email"]) == usual)
         #expect(address(FakeProvider(), .silent) == usual + "&prompt=none")
-        #expect(address(FakeProvider(), .again) == usual + "&prompt=login&max_age=0")
+        #expect(address(FakeProvider(), .again) == usual + "&prompt=login&max_age=600")
         let withQuery = FakeProvider.changed { $0.provider.authorizationEndpoint += "?p=1" }
         #expect(address(withQuery, .usual) == "https://id.example/auth?p=1&" + query)
     }

@@ -122,6 +122,8 @@ struct BackupPageTests {
             let download = "\(path)/download/\(OneBackup.name)"
             #expect(try await alice.get(download).body.contains("including private posts"))
             #expect(try await alice.send(download, [("password", "a guess"), token]).status == 403)
+            try await alice.becomeStale()
+            #expect(try await alice.send(download, [token]).headers["location"] == "/confirm")
             let archive = try await alice.send(download, [("password", TestBrowser.password), token])
             #expect(archive.headers["content-type"] == "application/zip" && archive.body.contains("PK\u{3}\u{4}"))
             for part in ["a snapshot", "a picture", OneBackup.name, "pictures/"] {

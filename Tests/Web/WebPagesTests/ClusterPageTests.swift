@@ -290,11 +290,15 @@ struct ClusterPageTests {
                 let token = ("token", try await alice.token())
                 let wrong = try await alice.send(path, [token, ("password", "a guess")])
                 #expect(wrong.status == 403 && wrong.body.contains("password"), "\(wrong)")
+                try await alice.becomeStale()
+                #expect(try await alice.send(path, [token, ("key", key)]).headers["location"] == "/confirm")
                 #expect(await cluster.actions.asked.count == asked)
 
                 let form = try await alice.get(path)
                 #expect(form.status == 200 && form.body.contains(page), "\(form)")
-                #expect(form.body.contains("type=\"password\""))
+                #expect(
+                    form.page.form(to: String(path.prefix { $0 != "?" }))?.fields.contains { $0.0 == "password" }
+                        == false)
                 let reply = try await alice.send(path, [token, password, ("key", key)])
                 let location = try #require(reply.headers["location"], "\(reply)")
                 #expect(location.hasPrefix("/cluster?done=\(action.kind.rawValue)&server=\(done)&seal="), "\(location)")

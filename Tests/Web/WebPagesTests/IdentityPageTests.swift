@@ -85,9 +85,12 @@ struct IdentityPageTests {
             #expect(!question.body.contains("quite another horse"))
             let asked = try await bob.submit(question.page.form(to: "/forgot-password"))
             let entry = try await bob.page(asked.headers["location"] ?? "").form(to: "/login/code")
-            #expect(try await bob.submit(entry, ["digits": site.secrets().digits]).headers["location"] == "/confirm")
+            let (digits, link) = try await site.secrets()
+            #expect(try await site.visitor.page(link).text.contains("Your form waits in another browser."))
+            #expect(try await bob.submit(entry, ["digits": digits]).headers["location"] == "/confirm")
             #expect(try await bob.send("/account/push/end", [("token", token)]).status == 200)
             try await bob.submit(bob.page("/confirm").form(to: "/account/password"))
+            #expect(try await site.send("/account/security/app", as: bob).status == 200)
             #expect(
                 try await site.visitor.send("/login", [("name", "bob"), ("password", "quite another horse")]).status
                     == 303)

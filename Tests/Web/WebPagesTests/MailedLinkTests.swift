@@ -45,6 +45,19 @@ struct MailedLinkTests {
         }
     }
 
+    @Test("A link never leads to the linking of a provider's identity, whoever has asked for it")
+    func linking() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            _ = try await site.visitor.send("/forgot-password", [("name", "bob"), ("back", "/login/provider/link")])
+            let link = try await site.secrets().link
+            #expect(!link.contains("back"))
+            #expect(
+                try await site.visitor.page(link + "&back=/login/provider/link").form(to: "/login/link")?["back"] == "/"
+            )
+        }
+    }
+
     @Test("An admin's link does not sign in")
     func adminsLink() async throws {
         try await MailingSite.use { site in

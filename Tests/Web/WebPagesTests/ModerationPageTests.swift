@@ -119,6 +119,7 @@ struct ModerationPageTests {
                 let code = page.firstMatch(of: #/new-password\?code=([\w-]+)/#)?.1
                 return String(try #require(code, "\(page)"))
             }
+            try await alice.becomeStale()
             for password in [[], [("password", "not her password")]] {
                 let form = [("token", try await alice.token())] + password
                 #expect(try await !alice.send("/admin/people/bob/password", form).body.contains("new-password?code"))

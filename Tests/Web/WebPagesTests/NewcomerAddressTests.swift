@@ -62,6 +62,19 @@ struct NewcomerAddressTests {
         }
     }
 
+    @Test("A member who opens the link of somebody else's account still signs in with the address")
+    func sharedAddress() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            _ = try await site.newcomer("Hilde", "bob@example.org")
+            #expect(try await site.bob.submit(site.bob.page(site.secrets().link).form(to: Self.confirm)).status == 200)
+            #expect(
+                try await site.visitor.send(
+                    "/login", [("name", "bob@example.org"), ("password", TestBrowser.password)]
+                ).status == 303)
+        }
+    }
+
     @Test("The owner corrects a mistyped address without a proof, which ends the stranger's mails and link")
     func mistyped() async throws {
         try await MailingSite.use { site in

@@ -233,7 +233,9 @@ struct RemoteAccountPageTests {
             let asked = try await ada.send("/account/moving/away", [("to", "@new@b.example"), token]).body
             #expect(asked.contains("name=\"confirmed\" value=\"yes\"") && asked.contains("do not come back"))
             let refused = [("to", "@new@b.example"), ("confirmed", "yes"), token]
-            #expect(try await ada.send("/account/moving/away", refused).body.contains("password is wrong"))
+            #expect(
+                try await ada.send("/account/moving/away", refused + [("password", "a guess")]).body.contains(
+                    "password is wrong"))
             #expect(
                 try await ada.send("/account/moving/away", refused + [("password", TestBrowser.password)]).body
                     .contains("does not name this account"))

@@ -115,7 +115,10 @@ struct SecondFactorPageTests {
             }
             let reset = "/admin/second-factors/reset"
             #expect(try await bob.confirm(reset, [("name", "alice")]).status == 403)
-            #expect(try await alice.send(reset, [("name", "bob"), ("token", try await alice.token())]).status == 422)
+            #expect(
+                try await alice.send(
+                    reset, [("name", "bob"), ("token", try await alice.token()), ("password", "a guess")]
+                ).status == 422)
             #expect(try await bob.requestKey().status == 401)
             #expect(try await alice.confirm(reset, [("name", "bob")]).status == 200)
             #expect(try await bob.get("/account").status == 303)

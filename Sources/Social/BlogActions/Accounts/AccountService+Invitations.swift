@@ -1,3 +1,4 @@
+import BlogSignIn
 import BlogModel
 import BlogStore
 import Localization
@@ -140,6 +141,8 @@ extension AccountService {
             guard let stored = found.tuple, let invitation = Invitation(stored, clock) else { continue }
             guard clock.now < invitation.end else { break }
             if let host = try await database.currentAccount(invitation.host), !host.mayHost(invitation) { break }
+            // Somebody who has left the team must not come back as a new account.
+            if !invitation.isForMembers, try await sessions.leavers.isPaused(invitation.host) { break }
             if !invitation.groups.isEmpty { try await database.catchUp(.linearizable) }
             if invitedGroups.hasEnded(invitation) { break }
             return (invitation, stored.tuple.fields)

@@ -29,7 +29,7 @@ package struct MailboxService: BlogService {
         guard address.dropFirst().contains("@"), address.utf8.count <= MailAddress.maximumLength else { return nil }
         let confirmed = try await queue.read(Mailbox.template(address: address.trimmed), .local).compactMap {
             Mailbox($0)
-        }
+        }.filter(\.signsIn)
         let unconfirmed = try await queue.unconfirmedMailboxes(at: address.trimmed)
         let owners = confirmed.isEmpty ? unconfirmed : confirmed
         return owners.count == 1 ? owners[0].name : nil

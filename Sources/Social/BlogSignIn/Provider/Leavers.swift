@@ -47,7 +47,8 @@ package struct Leavers: BlogService {
     /// With other ways off, the old password works once. Otherwise it would stay a way around the provider.
     private func checkMayLink(_ name: AccountName) async throws {
         guard let settings = try await sessions.provider.settings(), settings.isOnlyWay,
-            try await sessions.secondFactors.credential(ProviderIdentity.template(of: name, issuer: settings.provider.issuer)) != nil
+            try await sessions.secondFactors.credential(
+                ProviderIdentity.template(of: name, issuer: settings.provider.issuer)) != nil
         else { return }
         throw BlogError(
             .conflict,
@@ -60,10 +61,13 @@ package struct Leavers: BlogService {
         try await database.catchUp(.linearizable)
     }
 
+    package func isPaused(_ name: AccountName, _ consistency: Consistency = .linearizable) async throws -> Bool {
+        try await visit(of: name, consistency)?.state == .paused
+    }
+
     /// - Throws: `notAllowed`. After a 401, an app would drop its token.
     func checkIsNotPaused(_ name: AccountName, _ consistency: Consistency = .linearizable) async throws {
-        guard try await visit(of: name, consistency)?.state == .paused,
-            let settings = try await sessions.provider.settings()
+        guard try await isPaused(name, consistency), let settings = try await sessions.provider.settings()
         else { return }
         throw BlogError(
             .notAllowed, "Your access is paused. Open \(settings.site) and sign in through \(settings.label) once.")
@@ -174,7 +178,7 @@ package struct Leavers: BlogService {
         let valid = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         for visit in paused where visit.keys.contains(where: valid.contains) {
             for key in visit.keys { _ = try await admin.removeToken(key) }
-            if try await self.visit(of: visit.name)?.state != .paused { try await addTokens(of: visit) }
+            if try await !isPaused(visit.name) { try await addTokens(of: visit) }
         }
     }
 

@@ -49,13 +49,17 @@ extension SessionService {
             // A former admin must not get into other accounts by old links. A mailed link names its owner as its maker.
             admin.role == .admin || host == name, admin.standing == .active
         else { throw Self.usedLink }
+        if host != name, try await leavers.isPaused(host) { throw Self.usedLink }
         return (account, host)
     }
 
     /// Sets the new password, and ends every other way into the account.
     package func choosePassword(_ password: String, by code: String) async throws -> Account {
         let (account, maker) = try await link(code)
-        let change = try await passwordChange(to: password, of: account.name, by: account.name)
+        // The recovery would end the link to the provider, which is the only way to resume.
+        try await leavers.checkIsNotPaused(account.name)
+        let change = try await passwordChange(
+            to: checkedHash(of: password, for: account.name), of: account.name, by: account.name)
         try await recover(account, by: code, of: maker, change)
         return account
     }

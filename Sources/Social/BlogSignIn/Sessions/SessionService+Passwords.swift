@@ -17,12 +17,12 @@ extension SessionService {
     ) async throws
         -> IdentityProof
     {
-        if !isLinking { try await provider.checkAllowsOtherWays() }
         // A password that is too long is refused as slowly as any other. Otherwise its time would tell it apart from `refusePassword`.
         let password = password.utf8.count <= PasswordRules.length.upperBound * 4 ? password : Secret().text
         let found = try await server.read(
             Self.credential(of: name), from: BlogSpaces.credentials, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields
+        if !isLinking { try await provider.checkAllowsOtherWays() }
         guard let found else { throw try await refusal(ofUnknown: name, password: password) }
         guard try await passwords.check(password, against: PasswordHash(found)) else {
             throw BlogError.wrongPassword
@@ -54,7 +54,12 @@ extension SessionService {
     package func changePassword(of user: SignedInUser, _ proof: IdentityProof, to new: String) async throws
         -> Revocation
     {
-        let change = try await passwordChange(to: new, of: user.name, by: user.name)
+        let hash = try await checkedHash(of: new, for: user.name)
+        // The former sign-in counts only with the former password.
+        let change =
+            await passwordChange(to: hash, of: user.name, by: user.name)
+            + RecentSignIn.steps(
+                toRecord: user.name, user.session.digest, salt: hash.salt, for: BlogLimits.recentSignIn)
         do {
             try await database.commit(
                 BlogTransaction(
@@ -66,15 +71,13 @@ extension SessionService {
         return try await endSessions(of: user.name, but: user.session)
     }
 
-    /// The steps that follow the removal of the old password.
-    func passwordChange(
-        to password: String, of name: AccountName, by who: AccountName
-    ) async throws -> [Transaction.Step] {
+    func checkedHash(of password: String, for name: AccountName) async throws -> PasswordHash {
         try await provider.checkAllowsOtherWays()
         if let problem = PasswordRules.problem(password, of: name.text) { throw BlogError(.invalid, problem.sentence) }
-        return await passwordChange(to: try await passwords.hash(password), of: name, by: who)
+        return try await passwords.hash(password)
     }
 
+    /// The steps that follow the removal of the old password.
     func passwordChange(to hash: PasswordHash, of name: AccountName, by who: AccountName) async -> [Transaction.Step] {
         let notice = await database.steps(toTell: name, of: .passwordChanged)
         return [
@@ -92,7 +95,7 @@ extension SessionService {
         -> Revocation
     {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
-        let change = try await passwordChange(to: new, of: account.name, by: who)
+        let change = try await passwordChange(to: checkedHash(of: new, for: account.name), of: account.name, by: who)
         let old = Transaction.Guard.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
         guard try await database.submit(BlogTransaction(if: old, change)) != nil else { throw BlogError.noAccount }
         return try await credentials.recover(account.name, by: who)

@@ -12,12 +12,12 @@ package struct AddressConfirmations: BlogService {
     private var queue: MailQueue { MailQueue(database: database) }
 
     /// - Throws: `tooMany` if a quota is used up.
-    package func steps(toConfirm mailbox: Mailbox) async throws -> [Transaction.Step] {
+    package func steps(toConfirm mailbox: Mailbox, after news: [Phrase] = []) async throws -> [Transaction.Step] {
         let quotas = try await use(.daily("confirmation"), of: mailbox.name) + steps(toCount: mailbox.address)
         let code = Secret(prefix: "")
         var letter = Letter(
             subject: Phrase("Confirm your e-mail address"),
-            paragraphs: [
+            paragraphs: news + [
                 Phrase(
                     "Open this link within a week to confirm your address. If this is not your account, ignore this mail."
                 )
@@ -56,7 +56,9 @@ package struct AddressConfirmations: BlogService {
     /// The steps that confirm the address that an applicant gave, if any. A refusal is logged, because it must not prevent the approval.
     package func steps(forApproved name: AccountName) async throws -> [Transaction.Step] {
         guard let mailbox = try await mailbox(ofApplicant: name) else { return [] }
-        do { return try await steps(toConfirm: mailbox) } catch let problem as BlogError {
+        do { return try await steps(toConfirm: mailbox, after: [Phrase("Your sign-up was approved.")]) } catch let
+            problem as BlogError
+        {
             log.record(problem, failingTo: "mail a confirmation to an approved applicant")
             return []
         }

@@ -108,7 +108,11 @@ struct AddressConfirmationPages: PageArea {
         }
         page.paragraphs = [mailbox.address, say("For your account @\(mailbox.name)")]
         if viewer.user?.name == mailbox.name { return page }
-        if try await mail.claims.mayStartMail(to: mailbox) { return page }
+        if try await mail.claims.mayStartMail(to: mailbox) {
+            page.paragraphs.append(
+                say("If you have not signed up here, close this page. Somebody has mistyped their address."))
+            return page
+        }
         if try await sessions.identity.ways(of: mailbox.name).hasPassword,
             try await sessions.provider.settings()?.isOnlyWay != true
         {

@@ -30,6 +30,9 @@ struct RestoredChoicesTests {
         "pauses until its owner confirms it": ["auto-deletion", "auto-deletion time"],
         "is a text or the look of the site": ["accent", "announcement", "privacy", "site"],
         "counts only beside the tuples that it followed": ["closed topic"],
+        "ends within an hour, and counts only with its session, password or link": [
+            "held form", "recent sign-in", "sign-in code",
+        ],
         "informs the moderators": ["reports", "assigned", "former-follower", "refused post"],
         "concerns only the servers' work": [
             "accepted risk", "backup place",
