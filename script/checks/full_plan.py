@@ -67,6 +67,8 @@ def server_jobs() -> list[Job]:
         "audience/drafts": f"Tests/Audience/run {PROGRAM} --part drafts",
         "club/month": f"Tests/Club/run {PROGRAM}",
         "timeline": f"Tests/Timeline/run {PROGRAM}",
+        "sign-in/provider": f"Tests/SignIn/run {PROGRAM} --part provider",
+        "sign-in/mail": f"Tests/SignIn/run {PROGRAM} --part mail",
         "community": f"script/chaos --community --quick --jobs 1 --program {PROGRAM}",
     }
     jobs = [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]

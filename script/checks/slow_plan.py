@@ -64,6 +64,7 @@ def server_jobs() -> list[Job]:
     commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
     commands["club/seeds"] = f"Tests/Club/run {PROGRAM} --start 2 --seeds 5"
     commands["timeline/seeds"] = f"Tests/Timeline/run {PROGRAM} --start 2 --seeds 5"
+    commands["sign-in/browser"] = f"Tests/SignIn/run {PROGRAM} --part browser"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
     # The last release that copied no log.
     former = "54ea7d5a"

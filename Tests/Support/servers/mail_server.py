@@ -48,7 +48,8 @@ class MailServer(ThreadingTCPServer):
         if not key.exists():
             kind = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
             names = ["-subj", "/CN=mail", "-addext", "subjectAltName=IP:127.0.0.1"]
-            openssl("req", "-x509", *kind, *names, "-keyout", key, "-out", self.certificate)
+            # Checks move the servers' clocks by months.
+            openssl("req", "-x509", "-days", "3650", *kind, *names, "-keyout", key, "-out", self.certificate)
         self.context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self.context.load_cert_chain(self.certificate, key)
         # While this is true, the mock asks for a later attempt.

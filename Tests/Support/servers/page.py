@@ -43,7 +43,7 @@ class Content(HTMLParser):
         elif tag in ("a", "button"):
             self.controls.append(Control(tag, attributes, words, self.article, self.form))
         if tag not in EMPTY_ELEMENTS:
-            self.open.append((words, "hidden" in attributes or "unseen" in attributes.get("class", "").split()))
+            self.open.append((words, tag == "style" or "hidden" in attributes or "unseen" in attributes.get("class", "").split()))
 
     def handle_endtag(self, tag: str) -> None:
         if tag == "article":

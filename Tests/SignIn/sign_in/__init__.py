@@ -1,0 +1,1 @@
+"""Signs in at real servers by mail and through an OpenID provider: see README.md."""
