@@ -82,6 +82,9 @@ package struct Leavers: BlogService {
         return settings
     }
 
+    /// Whether the account has ever signed in at the provider.
+    package func isLinked(_ name: AccountName) -> Bool { index.read { $0.settings.providerVisits[name.key] != nil } }
+
     package func visits() async throws -> [ProviderVisit] {
         try await server.readAllPages(ProviderVisit.template(), from: BlogSpaces.settings, consistency: .linearizable)
             .compactMap { ProviderVisit($0.tuple.fields) }

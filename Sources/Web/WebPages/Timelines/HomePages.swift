@@ -51,7 +51,7 @@ struct HomePages: PageArea {
                     title: next.title, time: next.start.words(say), url: PagePath.id(ofPost: next.id))
             }
             view.newcomer = await newcomerSteps.newcomer(viewer)
-            view.waitingAddress = await AddressConfirmationPages(parts: parts).waiting(for: user, say)
+            if mail.isOn { view.waitingAddress = await AddressConfirmationPages(parts: parts).waiting(for: user, say) }
             timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
         }
         return view

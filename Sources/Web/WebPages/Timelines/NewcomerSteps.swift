@@ -109,7 +109,7 @@ struct NewcomerSteps: PageArea {
 
     private func recoveryStep(of user: SignedInUser, _ say: Language) async -> NewcomerView.Step? {
         let isDone = mail.isOn ? await hasAddress(user) : secondFactors.areInUse(by: user.name)
-        guard !isDone, (try? await sessions.identity.ways(of: user.name, .local).hasProvider) == false else {
+        guard !isDone, !sessions.leavers.isLinked(user.name) else {
             return nil
         }
         var step = NewcomerView.Step(

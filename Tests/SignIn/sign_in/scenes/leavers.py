@@ -119,15 +119,13 @@ def nobody_pauses_while_the_provider_is_down(site: Site) -> None:
 
 
 @scene("provider")
-def nobody_pauses_without_a_warning(site: Site) -> None:
-    """The site was off when the warning was due."""
+def the_time_holds_although_the_site_was_off(site: Site) -> None:
+    """Nobody could be warned, so the mail about the pause says what to do."""
     site.open_with_provider()
     ann = Member(site, "ann")
     site.pass_days(15)
     mail = site.next_mail("ann@team.example", WARNING)
-    require("is paused" not in mail.text, f"her first mail is: {mail.text}")
-    ann.expect_access("after the late warning")
-    site.pass_days(4)
+    require("is paused" in mail.text and "/login/provider" in mail.text, f"her first mail is: {mail.text}")
     ann.wait_for_pause()
 
 
