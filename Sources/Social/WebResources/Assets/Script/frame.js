@@ -9,7 +9,7 @@ document.querySelector(".back")?.addEventListener("click", (event) => {
 
 // A short message goes by itself, unless it has something to press or to copy. Screen readers still find it.
 const fadeMessages = () => {
-  for (const message of all(".told > .news:not(.unsaved, :has(form, .search))")) setTimeout(() => { message.className = "unseen"; }, 5000 + 60 * message.textContent.length);
+  for (const message of all(".told > .news:not(.unsaved, :has(form, .search, a))")) setTimeout(() => { message.className = "unseen"; }, 5000 + 60 * message.textContent.length);
 };
 for (const messages of all(".told")) new MutationObserver(fadeMessages).observe(messages, { childList: true });
 fadeMessages();
