@@ -264,14 +264,17 @@ def replace_b(manual: Manual, site: Site, machine: Machine, advice: str) -> None
 
 
 def press(site: Site, label: str) -> str:
-    """Presses a button of the page Servers, and gives the password. Returns the line and the records."""
+    """Presses a button of the page Servers, and gives the password if the site asks for it. Returns the line and the records."""
     browser = site.admin.browser
     browser.open("/cluster")
     browser.press(label)
-    require("--join" not in browser.page.text, f"{label} shows a line without the password")
+    require("--join" not in browser.page.text, f"{label} shows a line without asking")
     form = browser.page.form(browser.path.partition("?")[0])
-    form.fill(password=PASSWORD)
     browser.follow(browser.submit(form))
+    if browser.path == "/confirm":
+        form = browser.page.form(form.action)
+        form.fill(password=PASSWORD)
+        browser.follow(browser.submit(form))
     return html.unescape(
         re.sub("<[^>]*>", "", "\n".join(re.findall(r"<(?:pre|textarea).*?</(?:pre|textarea)>", browser.page.html, re.DOTALL)))
     )

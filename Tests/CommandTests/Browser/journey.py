@@ -497,7 +497,12 @@ def lead_from_the_page(alice):
     expect(alice.get_by_role("heading", name="Healthy")).to_be_visible()
     alice.get_by_role("link", name="Make leader").first.click()
     name = re.search(r"Make (\w+) the leader", alice.content()).group(1)
-    for password, words in (("a guess", "password"), (PASSWORD, f"{name} is the leader now.")):
+    # Only the newest sign-in counts as recent, so this browser is asked.
+    elsewhere = alice.context.browser.new_context()
+    assert elsewhere.request.post(f"{HERE}/login", form={"name": "alice", "password": PASSWORD}).ok
+    elsewhere.close()
+    alice.get_by_role("button", name=f"Make {name} the leader").click()
+    for password, words in (("a guess", "password is wrong"), (PASSWORD, f"{name} is the leader now.")):
         alice.get_by_label("Your password").fill(password)
         alice.get_by_role("button", name=f"Make {name} the leader").click()
         expect(alice.get_by_text(words).first).to_be_visible()

@@ -215,8 +215,12 @@ def look_after_the_place(anna, album):
     expect(anna.get_by_role("button", name="Undo")).to_be_visible()
     anna.goto(f"{HERE}/admin/people/paula")
     anna.get_by_role("link", name="Create a link").click()
-    anna.get_by_label("Your password").fill(PASSWORD)
     anna.get_by_role("button", name="Create a link").click()
+    # Her sign-in may be older than ten minutes by now.
+    expect(anna.locator("#notice-secret, #password")).to_be_visible()
+    if anna.url.endswith("/confirm"):
+        anna.get_by_label("Your password").fill(PASSWORD)
+        anna.get_by_role("button", name="Create a link").click()
     expect(anna.locator("#notice-secret")).to_have_value(f"{HERE}/new-password?code=" + anna.locator("#notice-secret").input_value()[-43:])
     album.add(anna, "admin-person", "Admin: a link for a forgotten password")
     anna.goto(f"{HERE}/cluster")

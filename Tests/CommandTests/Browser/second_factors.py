@@ -36,8 +36,6 @@ def press(page: Page, button: str) -> None:
 def change(page: Page, button: str) -> None:
     page.goto(f"{HERE}/account/security")
     press(page, button)
-    page.get_by_label("Your password").fill(PASSWORD)
-    press(page, "Continue")
 
 
 def start_again(page: Page) -> None:
@@ -104,6 +102,7 @@ def app(page: Page) -> None:
 
 def removal(page: Page, code: str) -> None:
     change(page, "<b>Phone</b>")
+    press(page, "Continue")
     start_again(page)
     press(page, "Use a passkey")
     expect(page.locator("#problems")).to_contain_text("not accepted")
