@@ -17,7 +17,8 @@ struct AddressConfirmationPages: PageArea {
         // Opening the link changes nothing, because mail scanners open links, too.
         routes.on(.get, Self.path) { context in
             let code = try context.query(allowing: "code")["code"] ?? ""
-            return .uncached(.form(try await linkPage(code, viewers.viewer(context))))
+            let page = try await linkPage(code, viewers.viewer(context))
+            return .uncached(.form(page, status: page.problem == nil ? .ok : .unprocessableContent))
         }
         routes.on(.post, Self.path) { context in
             let form = try await Parameters.read(context)

@@ -55,6 +55,7 @@ struct MailedLinkPages: PageArea {
     }
 
     private func request(_ context: RequestContext) async throws -> Response {
+        guard mail.isOn else { return .redirect("/login") }
         let entered = try await Parameters.read(context)
         let (name, back) = ((entered["name"] ?? "").trimmed, WayBack.own(entered["back"]))
         guard try await isOffered(context, back: back) else { return .redirect(WayBack.link("/login", backTo: back)) }

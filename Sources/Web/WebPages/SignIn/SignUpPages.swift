@@ -35,11 +35,11 @@ struct SignUpPages: PageArea {
         routes.on(.post, "/signup") { try await signUp($0) }
         routes.on(.get, "/signup/sent") { context in
             let viewer = try await viewers.viewer(context)
-            if viewer.user != nil { return .redirect("/home") }
             let say = viewer.say
             guard try context.query(allowing: "by")["by"] == "mail" else {
                 return await signInForms.waitingPage(say("Your sign-up is waiting for approval."), context, viewer)
             }
+            if viewer.user != nil { return .redirect("/home") }
             var page = await frames.form(say("Thank you"), viewer, action: context.path, button: nil)
             page.paragraphs = [
                 say("Your sign-up is waiting for approval."),
