@@ -34,6 +34,7 @@ package enum Records {
         HeldFormRecord.layout.shape,
         SignInCode.layout.shape,
         ProviderSettings.layout.shape,
+        ProviderSettings.markerLayout.shape,
         ProviderIdentity.layout.shape,
         ProviderVisit.layout.shape,
         SecretVersion.layout.shape,

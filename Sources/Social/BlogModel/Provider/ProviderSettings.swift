@@ -8,6 +8,10 @@ package struct ProviderSettings: Equatable, Sendable {
     package static let layout = RecordLayout<MapColumn>(
         "provider", in: BlogSpaces.credentials, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
         afterRestore: .replacedFromLatestState)
+    /// This tuple in the settings tells the index that there is a provider. The index reads no tuple with only one field.
+    package static let markerLayout = RecordLayout<ChoiceColumn>(
+        "has provider", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .replacedFromLatestState)
     package static let template = layout.template()
     package static let callbackPath = "/login/provider/callback"
     package static let defaultDays = 14

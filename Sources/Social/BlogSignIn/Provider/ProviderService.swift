@@ -1,3 +1,4 @@
+import BlogIndexing
 import BlogModel
 import BlogStore
 import Localization
@@ -17,6 +18,13 @@ package struct ProviderService: BlogService {
             try await database.isSetUp(consistency)
         else { return nil }
         return ProviderSettings(fields, try await database.mailSeal())
+    }
+
+    /// The settings for a page that shows the provider's button. Without a provider, this reads only the index.
+    ///
+    /// Nil also if this server cannot read. Sending the page's form then reports the error.
+    package func shownSettings() async -> ProviderSettings? {
+        index.read { $0.settings.hasProvider } ? try? await settings() : nil
     }
 
     /// - Throws: if people must sign in through the provider.
@@ -75,10 +83,15 @@ package struct ProviderService: BlogService {
     }
 
     private func replace(with new: ProviderSettings?, by who: Administrator, _ detail: String) async throws {
+        let marker = ProviderSettings.markerLayout
         var steps: [Transaction.Step] = [
+            .takeIfAny(space: marker.space, .init(marker.template())),
             .remove(credential: ProviderSettings.template), .auditEntry("provider", who.name, "", detail),
         ]
-        if let new { steps.append(.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials)) }
+        if let new {
+            steps.append(.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials))
+            steps.append(.write(marker.fields(choice: .string("on")), to: marker.space))
+        }
         try await database.commit(steps, byAdmin: who)
     }
 

@@ -10,12 +10,10 @@ struct SignInForms: PagePart {
     let parts: PageParts
 
     func form(_ viewer: Viewer, _ context: RequestContext, back: String) async -> FormPage {
-        // A server that cannot read shows the usual form. Sending it reports the error.
-        let provider = try? await sessions.provider.settings()
-        let linking = await providerPages.linkingNotice(context, back: back, viewer.say)
         var form = await passwordForm(viewer, context, back: back)
-        guard let provider else { return form }
+        guard let provider = await sessions.provider.shownSettings() else { return form }
         let say = viewer.say
+        let linking = await providerPages.linkingNotice(context, back: back, say)
         if !linking.isEmpty {
             form.paragraphs = linking
             form.links = [.init(text: say("Cancel"), url: "/login")]

@@ -15,7 +15,7 @@ struct SignUpPages: PageArea {
             let viewer = try await viewers.viewer(context)
             let code = query["invitation"] ?? ""
             if let page = try await InvitedMemberPages(parts: parts).page(of: code, viewer) { return .form(page) }
-            if try await sessions.provider.settings()?.isOnlyWay == true {
+            if await sessions.provider.shownSettings()?.isOnlyWay == true {
                 return .redirect(
                     WayBack.link(
                         "/login", backTo: code.isEmpty ? WayBack.own(query["back"]) : PagePath.invitation(code)))
@@ -76,7 +76,7 @@ struct SignUpPages: PageArea {
             say("Sign up"), viewer, action: "/signup", button: say("Create account"),
             hidden: [("back", back)])
         addFields(to: &form, say)
-        if let provider = try? await sessions.provider.settings() {
+        if let provider = await sessions.provider.shownSettings() {
             form.provider = signInForms.link(
                 to: provider, back: invitation.isEmpty ? back : PagePath.invitation(invitation), say)
         }

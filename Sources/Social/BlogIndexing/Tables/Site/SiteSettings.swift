@@ -19,6 +19,7 @@ package final class SiteSettings: IndexTable {
     /// By number: see `SecretVersion`.
     @exclusivity(unchecked) private var secretVersions: [Int: [UInt8]] = [:]
     @exclusivity(unchecked) private var mailMarker = Latest<Void>()
+    @exclusivity(unchecked) private var providerMarker = Latest<Void>()
     @exclusivity(unchecked) private var spamFilter = Latest<SpamFilter>()
     /// By account key.
     @exclusivity(unchecked) package private(set) var providerVisits: [String: ProviderVisit] = [:]
@@ -33,6 +34,7 @@ package final class SiteSettings: IndexTable {
         secretVersions.isEmpty ? secret : secretVersions.max { $0.key < $1.key }?.value
     }
     package var sendsMail: Bool { mailMarker.id != nil }
+    package var hasProvider: Bool { providerMarker.id != nil }
     /// Whether the account has no access until its owner signs in at the provider.
     package func isPaused(_ name: AccountName) -> Bool {
         !providerVisits.isEmpty && providerVisits[name.key]?.state == .paused
@@ -62,6 +64,8 @@ package final class SiteSettings: IndexTable {
             addresses[id] = isPresent ? address : nil
         } else if MailSettings.markerLayout.matches(fields) {
             mailMarker.apply((), id, isPresent: isPresent)
+        } else if ProviderSettings.markerLayout.matches(fields) {
+            providerMarker.apply((), id, isPresent: isPresent)
         } else if let visit = ProviderVisit(fields) {
             if isPresent || providerVisits[visit.name.key] == visit {
                 providerVisits[visit.name.key] = isPresent ? visit : nil
