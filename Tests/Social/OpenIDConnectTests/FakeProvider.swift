@@ -5,6 +5,8 @@ import Testing
 import TupleJSON
 
 /// A provider whose answers are all valid, until a test changes one.
+///
+/// Making a key and signing with it fail only if OpenSSL is broken, so these tests use `try!`.
 struct FakeProvider {
     static let rsa = try! RSAPrivateKey()
     static let curve = try! P256PrivateKey()
