@@ -156,7 +156,6 @@ struct WorkerTests {
         }
         async let done = worker.run()
         try await notes.wait(for: "begun")
-        worker.stop()
         await store.pass(milliseconds: 60_000)
         try await jobs.work(timeout: .none, log: { _ in }) { "attempt \(try await $0.attempt())" }
         let count = try await done
