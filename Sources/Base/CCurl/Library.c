@@ -16,7 +16,8 @@ __attribute__((constructor)) static void keep_openssl_at_exit(void) { OPENSSL_in
 static int find_functions(void *library) {
 #define FIND(name) (*(void **)&starling_curl.name = dlsym(library, "curl_" #name))
     return FIND(global_init) && FIND(easy_init) && FIND(easy_setopt) && FIND(easy_getinfo) && FIND(easy_perform)
-        && FIND(easy_cleanup) && FIND(easy_strerror) && FIND(slist_append) && FIND(slist_free_all) && FIND(multi_init)
+        && FIND(easy_reset) && FIND(easy_cleanup) && FIND(easy_strerror) && FIND(slist_append) && FIND(slist_free_all)
+        && FIND(multi_init)
         && FIND(multi_setopt) && FIND(multi_add_handle) && FIND(multi_remove_handle) && FIND(multi_perform)
         && FIND(multi_poll) && FIND(multi_wakeup) && FIND(multi_info_read) && FIND(multi_cleanup);
 #undef FIND

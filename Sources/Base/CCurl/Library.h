@@ -37,6 +37,7 @@ struct curl_message {
 
 enum {
     CURLOPT_SSLVERSION = 32,
+    CURLOPT_VERBOSE = 41,
     CURLOPT_NOPROGRESS = 43,
     CURLOPT_NOBODY = 44,
     CURLOPT_UPLOAD = 46,
@@ -64,6 +65,7 @@ enum {
     CURLOPT_CUSTOMREQUEST = 10036,
     CURLOPT_XFERINFODATA = 10057,
     CURLOPT_CAINFO = 10065,
+    CURLOPT_DEBUGDATA = 10095,
     CURLOPT_CAPATH = 10097,
     CURLOPT_PRIVATE = 10103,
     CURLOPT_SSL_CTX_DATA = 10109,
@@ -81,6 +83,7 @@ enum {
     CURLOPT_WRITEFUNCTION = 20011,
     CURLOPT_READFUNCTION = 20012,
     CURLOPT_HEADERFUNCTION = 20079,
+    CURLOPT_DEBUGFUNCTION = 20094,
     CURLOPT_SSL_CTX_FUNCTION = 20108,
     CURLOPT_OPENSOCKETFUNCTION = 20163,
     CURLOPT_XFERINFOFUNCTION = 20219,
@@ -93,6 +96,8 @@ enum {
     CURLINFO_HTTP_CONNECTCODE = 0x200000 + 22,
     CURLINFO_OS_ERRNO = 0x200000 + 25,
     CURLINFO_NUM_CONNECTS = 0x200000 + 26,
+    CURLINFO_ACTIVESOCKET = 0x500000 + 44,
+    CURLINFO_HEADER_OUT = 2,
 
     CURLMOPT_MAXCONNECTS = 6,
     CURL_PREREQFUNC_OK = 0,
@@ -111,6 +116,7 @@ extern struct starling_curl {
     int (*easy_setopt)(void *handle, int option, ...);
     int (*easy_getinfo)(void *handle, int info, ...);
     int (*easy_perform)(void *handle);
+    void (*easy_reset)(void *handle);
     void (*easy_cleanup)(void *handle);
     const char *(*easy_strerror)(int code);
     struct curl_list *(*slist_append)(struct curl_list *list, const char *text);

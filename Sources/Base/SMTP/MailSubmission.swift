@@ -5,8 +5,15 @@ import StarlingThreads
 import Synchronization
 import WebBasics
 
-/// Submits one message at one address of a mail server, with libcurl.
+/// Submits one message in a session, with libcurl.
 final class MailSubmission: Sendable {
+    struct Result: Sendable {
+        /// Nil if the server has accepted the message.
+        var failure: SMTPFailure?
+        /// Whether the failure may come from a connection that was too old, or has had too many messages.
+        var needsNewConnection = false
+    }
+
     /// These mechanisms work however the server stores its passwords. A login always uses TLS.
     ///
     /// libcurl would prefer Kerberos, which needs a ticket, or challenges, which many servers offer but cannot check. It tries no second mechanism.
@@ -16,28 +23,25 @@ final class MailSubmission: Sendable {
     /// These replies refuse the mechanism, and not the password (RFC 4954, sections 4 and 6).
     private static let mechanismRefusals = ["504", "534"]
 
-    private let message: MailMessage
-    private let server: SMTPServer
-    private let url: String
-    private let address: IPAddress
-    private let entry: AddressRace.Entry
+    private let message: MailMessage?
+    private let sender: MailAddress
+    private let session: SMTPSession
+    private let entry: AddressRace.Entry?
     private let deadline: ContinuousClock.Instant
     private let isCancelled = Atomic(false)
+    private var server: SMTPServer { session.server }
 
+    /// - Parameter message: nil to end after the sender.
     init(
-        _ message: MailMessage, to server: SMTPServer, url: String, at address: IPAddress, entry: AddressRace.Entry,
+        _ message: MailMessage?, from sender: MailAddress, in session: SMTPSession, entry: AddressRace.Entry? = nil,
         until deadline: ContinuousClock.Instant
     ) {
-        self.message = message
-        self.server = server
-        self.url = url
-        self.address = address
-        self.entry = entry
-        self.deadline = deadline
+        (self.message, self.sender, self.session, self.entry, self.deadline) = (
+            message, sender, session, entry, deadline
+        )
     }
 
-    /// - Returns: nil if the server has accepted the message.
-    func run() async -> SMTPFailure? {
+    func run() async -> Result {
         await withTaskCancellationHandler {
             await blocking { self.submit() }
         } onCancel: {
@@ -46,15 +50,18 @@ final class MailSubmission: Sendable {
     }
 
     /// A wrong password is tried only once, because servers ban clients after a few failures.
-    private func submit() -> SMTPFailure? {
-        guard let first = submit(by: Self.usualMechanisms) else { return nil }
-        let isRefused = first.cause == .login && Self.mechanismRefusals.contains { first.detail.hasPrefix($0) }
-        guard isRefused || first == Self.noMechanism else { return first }
+    private func submit() -> Result {
+        if let known = session.mechanisms { return submit(by: known) }
+        let first = submit(by: Self.usualMechanisms)
+        guard let failure = first.failure else { return first }
+        let isRefused = failure.cause == .login && Self.mechanismRefusals.contains { failure.detail.hasPrefix($0) }
+        guard isRefused || failure == Self.noMechanism else { return first }
         let second = submit(by: Self.challenges)
-        return second == Self.noMechanism ? first : second
+        return second.failure == Self.noMechanism ? first : second
     }
 
-    private func submit(by mechanisms: String) -> SMTPFailure? {
+    private func submit(by mechanisms: String) -> Result {
+        session.mechanisms = mechanisms
         var copies: [UnsafeMutablePointer<CChar>?] = []
         defer { for copy in copies { free(copy) } }
         func string(_ text: String) -> UnsafePointer<CChar>? {
@@ -65,24 +72,33 @@ final class MailSubmission: Sendable {
         let context = Unmanaged.passRetained(self)
         defer { context.release() }
         let milliseconds = max(1, Int(ContinuousClock.now.duration(to: deadline) / .milliseconds(1)))
+        let scheme = server.security == .implicitTLS ? "smtps" : "smtp"
         var request = starling_smtp_request(
-            url: string(url), connect_to: string("::\(SMTPServer.urlHost(address)):\(server.port)"),
+            url: string("\(scheme)://\(server.urlHost ?? ""):\(server.port)/\(sender.domain)"),
+            connect_to: string("::\(SMTPServer.urlHost(session.address)):\(server.port)"),
             requires_tls: server.security == .unencrypted ? 0 : 1, user: string(server.user),
             password: string(server.password), mechanisms: string(mechanisms), authority: string(server.authority),
-            sender: string(message.sender.text), recipient: string(message.recipient.text),
-            message: string(message.text), timeout_milliseconds: milliseconds,
-            may_send: { MailSubmission.of($0)?.entry.claim() == true ? 1 : 0 },
+            sender: string(sender.text), recipient: string(message?.recipient.text ?? ""),
+            message: string(message?.text ?? ""),
+            command: string("MAIL FROM:<\(sender.text.replacing("%", with: "%25"))>"),
+            timeout_milliseconds: milliseconds,
+            may_send: { MailSubmission.of($0)?.entry?.claim() == false ? 0 : 1 },
             is_cancelled: { context in
                 guard let submission = MailSubmission.of(context) else { return 0 }
                 return submission.isCancelled.load(ordering: .relaxed) ? 1 : 0
             }, context: context.toOpaque())
         var failure = starling_smtp_failure()
-        let code = Int(starling_smtp_send(&request, &failure))
-        guard code != starling_curl_ok else { return nil }
-        let refusal = withUnsafeBytes(of: failure.refusal) { readable($0) }
-        if code == starling_curl_login_denied, refusal.isEmpty { return Self.noMechanism }
-        let error = withUnsafeBytes(of: failure.error) { readable($0) }
-        return SMTPFailure(Self.cause(code, refusal), refusal.isEmpty ? error : refusal)
+        let code = Int(starling_smtp_send(&session.handle, &request, &failure))
+        guard code != starling_curl_ok else { return Result() }
+        let (reply, error) = (
+            withUnsafeBytes(of: failure.refusal, readable), withUnsafeBytes(of: failure.error, readable)
+        )
+        let step = SMTPFailure.Step(rawValue: Int(failure.step)) ?? .login
+        // After the end of the message, a silent server may have accepted it.
+        let isBroken = reply.isEmpty && step != .end
+        return Result(
+            failure: Self.failure(code, reply: reply, error: error, at: step),
+            needsNewConnection: isBroken || step == .sender || reply.hasPrefix("421") || reply.hasPrefix("452"))
     }
 
     private static func of(_ context: UnsafeMutableRawPointer?) -> MailSubmission? {
@@ -106,25 +122,22 @@ final class MailSubmission: Sendable {
         return String(text.unicodeScalars.filter { $0.properties.generalCategory != .control })
     }
 
-    private static func cause(_ code: Int, _ refusal: String) -> SMTPFailure.Cause {
-        switch code {
-        case starling_curl_missing, starling_curl_other_tls: .noLibrary
-        case starling_curl_no_connection, starling_curl_timeout: .connection
-        case starling_curl_failed_handshake, starling_curl_no_tls: .encryption
-        case starling_curl_untrusted_certificate, starling_curl_bad_authority: .certificate
-        case starling_curl_login_denied: .login
-        case _ where isPassingLimit(refusal): .other
-        // The reply 530 asks for authentication (RFC 4954, section 6).
-        default: refusal.hasPrefix("530") ? .login : refusal.hasPrefix("5") ? .refused : .other
+    private static func failure(_ code: Int, reply: String, error: String, at step: SMTPFailure.Step) -> SMTPFailure {
+        let detail = reply.isEmpty ? error : reply
+        return switch code {
+        case starling_curl_missing, starling_curl_other_tls: SMTPFailure(.noLibrary, detail)
+        case starling_curl_failed_handshake, starling_curl_no_tls: SMTPFailure(.encryption, detail)
+        case starling_curl_untrusted_certificate, starling_curl_bad_authority: SMTPFailure(.certificate, detail)
+        case starling_curl_login_denied where reply.isEmpty: noMechanism
+        case starling_curl_login_denied where reply.hasPrefix("5"): SMTPFailure(.login, detail)
+        case _ where !reply.isEmpty: SMTPFailure(reply: reply, at: step)
+        // One message can make a server hang up.
+        case _ where step == .recipient: SMTPFailure(.recipient, detail)
+        case _ where step == .data || step == .end: SMTPFailure(.content, detail)
+        case starling_curl_no_connection, starling_curl_timeout, starling_curl_failed_send,
+            starling_curl_failed_receive:
+            SMTPFailure(.connection, detail)
+        default: SMTPFailure(.other, detail)
         }
-    }
-
-    /// Many providers report an hourly or daily limit with a permanent code, and only their words tell it from other refusals.
-    private static func isPassingLimit(_ refusal: String) -> Bool {
-        // RFC 3463, section 3.5: congestion.
-        if refusal.dropFirst(4).hasPrefix("5.4.5 ") { return true }
-        // The reply may repeat the recipient's address.
-        let words = refusal.lowercased().split(separator: " ").filter { !$0.contains("@") }.joined(separator: " ")
-        return !words.contains("size") && ["limit", "quota", "exceeded", "too many"].contains { words.contains($0) }
     }
 }

@@ -47,17 +47,28 @@ struct MailStatusCommand: AsyncParsableCommand {
         guard !json else {
             return Terminal.json([
                 "settings": facts.isEmpty ? .null : .object(facts.map { JSON.Member($0.0, .string($0.1)) }),
+                "paused": overview.pause.map {
+                    [
+                        "since": .string(Timestamp.iso8601($0.since)), "next_try": .string(Timestamp.iso8601($0.due)),
+                        "problem": .string($0.problem.phrase.description),
+                    ]
+                } ?? .null,
                 "waiting": .array(overview.waiting.map(Self.entry)),
                 "given_up": .array(overview.failed.map(Self.entry)),
             ])
         }
         if facts.isEmpty { Terminal.line("mail is off") }
         for (name, value) in facts where !value.isEmpty { Terminal.line("\(name): \(value)") }
+        if let pause = overview.pause {
+            Terminal.line("paused since \(Timestamp.readable(pause.since)): \(pause.problem.phrase)")
+        }
         for (state, mails) in [("waiting", overview.waiting), ("given up", overview.failed)] {
             Terminal.line("\(state): \(mails.count)")
             for mail in mails {
                 Terminal.line("  \(Timestamp.readable(mail.time))  \(mail.name)  \(mail.subject)")
-                if let problem = mail.problem { Terminal.line("    \(problem.phrase)") }
+                if let problem = mail.problem, problem != overview.pause?.problem {
+                    Terminal.line("    \(problem.phrase)")
+                }
             }
         }
     }
@@ -139,7 +150,7 @@ extension MailTexts: ExpressibleByArgument {}
 
 struct MailTextsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "texts", abstract: "Show or choose whether mails contain the texts of posts.",
+        commandName: "texts", abstract: "Show or choose whether mails contain the texts of posts and messages.",
         discussion: "  starling admin mail texts on")
 
     @Argument(help: "With off, a mail says only what kind of news there is.")

@@ -59,6 +59,7 @@ package enum Records {
         MailMarker.layout.shape,
         QueuedMail.newsLayout.shape,
         MailedNews.layout.shape,
+        MailPause.layout.shape,
         NewsMailStart.layout.shape,
         MailTexts.layout.shape,
         Mailbox.applicantLayout.shape,

@@ -15,10 +15,10 @@ struct MailSubmissionTests {
 
         func serve(
             _ connection: LoopbackConnection, offering offers: String = "PLAIN", plainReply: Int = 235,
-            recipientReply: String = "250 done"
+            replies: [String: String] = [:], mails: Int = .max
         ) {
             func say(_ text: String) -> String? { connection.write(text + "\r\n") ? connection.readLine() : nil }
-            var reply = "220 ready"
+            var (reply, mails) = ("220 ready", mails)
             while let words = say(reply)?.split(separator: " ").map(String.init) {
                 reply = "250 done"
                 switch words.first {
@@ -27,8 +27,10 @@ struct MailSubmissionTests {
                     notes.withLock { $0.append(words[1]) }
                     for _ in 0..<(words[1] == "LOGIN" ? 2 : 1) { _ = say("334 YWJj") }
                     reply = "\(words[1] == "PLAIN" ? plainReply : 235) verdict"
-                case "RCPT": reply = recipientReply
+                case let verb? where replies[verb] != nil: reply = replies[verb] ?? ""
+                case "MAIL" where mails == 0: reply = "550 enough for this connection"
                 case "DATA":
+                    (reply, mails) = (replies["END"] ?? reply, mails - 1)
                     connection.write("354 begin\r\n")
                     while let line = connection.readLine(), line != "." {}
                     notes.withLock { $0.append("DATA") }
@@ -60,23 +62,50 @@ struct MailSubmissionTests {
         #expect(peer.events == events)
     }
 
-    private static let refusals: [(String, SMTPFailure.Cause)] = [
-        ("451 4.7.1 later", .other),
-        ("550 5.4.5 try tomorrow", .other),
-        ("554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException", .other),
-        ("550 Domain a.example has exceeded the max emails per hour", .other),
-        ("550 5.7.1 Rate limit reached", .other),
-        ("554 Too many messages", .other),
-        ("550 5.1.1 <sky.limit@a.example> is unknown", .refused),
-        ("552 5.3.4 Message size exceeds fixed limit", .refused),
+    private static let refusals: [(String, String, SMTPFailure.Cause)] = [
+        ("MAIL", "451 4.7.1 later", .other), ("MAIL", "550 5.1.1 <ada@a.example> is unknown", .sender),
+        ("MAIL", "530 5.7.0 sign in first", .login), ("RCPT", "550 5.1.8 bad outbound sender", .recipient),
+        ("RCPT", "421 closing", .recipient), ("RCPT", "550 5.1.1 over the limit of patience", .deadAddress),
+        ("RCPT", "550 5.1.10 not found", .deadAddress), ("RCPT", "450 4.1.1 not verified yet", .recipient),
+        ("RCPT", "550 no such user", .recipient), ("RCPT", "554 5.7.1 relay denied", .recipient),
+        ("RCPT", "552 5.2.2 full", .refused), ("MAIL", "550 5.4.5 try tomorrow", .other),
+        ("DATA", "554 too fast", .content), ("END", "554 5.2.2 the sender's mailbox is full", .content),
+        ("END", "550 5.1.1 some address", .content), ("END", "552 5.3.4 too large", .refused),
     ]
 
-    @Test("may be tried again after a provider's limit, whatever its code", arguments: refusals)
-    func limits(reply: String, cause: SMTPFailure.Cause) async throws {
+    @Test("is judged by the step and the codes of a refusal", arguments: refusals)
+    func refusal(step: String, reply: String, cause: SMTPFailure.Cause) async throws {
         let peer = Server()
-        let listener = try LoopbackListener { peer.serve($0, recipientReply: reply) }
+        let listener = try LoopbackListener { peer.serve($0, replies: [step: reply, "QUIT": "500 no"]) }
         defer { withExtendedLifetime(listener) {} }
         #expect(try await SMTPServer(port: listener.port).sendSample() == SMTPFailure(cause, reply))
+    }
+
+    @Test("shares its login with the next ones, until the server has had enough", arguments: [(100, 1), (2, 3)])
+    func oneLogin(limit: Int, logins: Int) async throws {
+        let peer = Server()
+        let listener = try LoopbackListener { peer.serve($0, mails: limit) }
+        var server = SMTPServer(port: listener.port)
+        (server.user, server.password) = ("club", "green tea")
+        let connection = SMTPConnection(to: server)
+        for _ in 0..<5 { #expect(try await connection.sendSample() == nil) }
+        await connection.close()
+        #expect(peer.events.count { $0 == "DATA" } == 5 && peer.events.count { $0 == "PLAIN" } == logins)
+        #expect(listener.connectionCount == logins)
+    }
+
+    @Test(
+        "is not needed to check the login and the sender",
+        arguments: [(235, "250 ok", nil), (535, "250 ok", .login), (235, "553 not yours", SMTPFailure.Cause.sender)])
+    func check(login: Int, reply: String, cause: SMTPFailure.Cause?) async throws {
+        let peer = Server()
+        let listener = try LoopbackListener { peer.serve($0, plainReply: login, replies: ["MAIL": reply]) }
+        defer { withExtendedLifetime(listener) {} }
+        var server = SMTPServer(port: listener.port)
+        (server.user, server.password) = ("club", "green tea")
+        let failure = await SMTPConnection(to: server).check(
+            sender: try #require(MailAddress("a%0d@a.example")), within: .seconds(60))
+        #expect(failure?.cause == cause && peer.events == ["PLAIN"])
     }
 
     @Test("passes a dead address, and the certificate is checked for the server's name")

@@ -66,10 +66,18 @@ extension SMTPServer {
     func sendSample(finding addresses: @escaping @Sendable (String) -> [String] = { _ in [] }) async throws
         -> SMTPFailure?
     {
+        let connection = SMTPConnection(to: self, lookup: NameLookup { addresses($0).compactMap { IPAddress($0) } })
+        let failure = try await connection.sendSample()
+        await connection.close()
+        return failure
+    }
+}
+
+extension SMTPConnection {
+    func sendSample() async throws -> SMTPFailure? {
         let address = try #require(MailAddress("ada@a.example"))
         let message = MailMessage(from: address, to: address, subject: "Tea", body: "At five.", id: 1, seconds: 0)
-        return await send(
-            message, within: .seconds(60), lookup: NameLookup { addresses($0).compactMap { IPAddress($0) } })
+        return await send(message, within: .seconds(60))
     }
 }
 

@@ -48,7 +48,7 @@ struct MailCommandTests {
             try await expect("another user name or password", Self.login, password: "a mistyped secret")
             try await expect("550 5.1.1 no such mailbox", Self.login, to: "gone@example.org")
             #expect(
-                smtp.said.ranges(of: "mail for ann@example.org (blog.example: Test mail)").count == 3, "\(smtp.said)")
+                smtp.said.ranges(of: "mail for ann@example.org (Test mail)").count == 3, "\(smtp.said)")
             let status = try await cluster.run(["admin", "mail", "status", "--json"]).output
             #expect(status.contains("club@blog.example") && !status.contains(Self.password))
             smtp.kill()

@@ -46,6 +46,7 @@ struct ProblemFinderTests {
         case .backupFailed: status.site?.backups.backupError = "secret"
         case .backupTrial: status.site?.backups.trialError = "secret"
         case .backupSameDisk: status.site?.backups.isOnSameDisk = true
+        case .mailPaused: status.site?.mailPause = .init(remedy: "Wait.", reply: "451 later")
         case .rolledBack: status.site?.backups.isRolledBack = true
         case .backupOld: status.site?.backups.missing = .old(days: 3)
         case .filesScarce: status["c"].missingPictures = 32

@@ -4,7 +4,7 @@ import re
 import subprocess
 from collections.abc import Sequence
 from contextlib import ExitStack
-from datetime import datetime
+from datetime import UTC, datetime
 from pathlib import Path
 
 from servers import Cluster, Ports, Program, mail_server, wait_until
@@ -158,5 +158,12 @@ class Site(ExitStack):
         return mail
 
     def announce(self, text: str) -> None:
-        """All members with an address get a mail at once."""
+        """All members with an address get a mail at once, unless they had a post or a mention by mail within the hour."""
         self.cluster.operate("admin", "announcement", "add", text)
+
+    def add_event(self, title: str) -> None:
+        """All members with an address get a mail at once. No scene lasts until the reminder."""
+        start = datetime.fromtimestamp(self.clock.now() + 100 * DAY, UTC)
+        self.admin.fill_in(
+            "/events/new", "/events/new", audience="members-public", title=title, start=f"{start:%Y-%m-%dT%H:%M}", zone="UTC"
+        )

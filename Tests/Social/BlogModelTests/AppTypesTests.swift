@@ -30,9 +30,14 @@ struct AppTypesTests {
         #expect(!AppTypes.Selection(excluding: [kind.apiName]).kinds.contains(kind))
         let pushed = AppTypes.pushed(kind, alerts: alerts)
         #expect(pushed.map { alerts.contains($0) && Self.mastodon.contains($0) } ?? true)
-        if !Hearing(of: kind).channels.isDisjoint(with: [.mail, .dailyMail]) || kind == .accountNotice {
+        if Hearing(of: kind).channels.contains(.mail) || kind == .accountNotice {
             #expect((pushed == nil) == alerts.isEmpty)
         }
+    }
+
+    @Test("Exactly the kinds that are mailed have a pace", arguments: NotificationKind.allCases)
+    func pace(kind: NotificationKind) {
+        #expect(Hearing(of: kind).channels.contains(.mail) == (MailPace(kind, isOfEvent: false) != nil))
     }
 
     @Test("A guest hears of news whatever they mute, but never of what they may not read")

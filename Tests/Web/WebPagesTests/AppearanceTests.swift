@@ -75,9 +75,9 @@ struct AppearanceTests {
     func guide() async throws {
         try await Club.use { club in
             let ways = [
-                ["/admin", "/admin/site", "/groups/new"],
+                ["/admin", "/admin/site", "/admin/mail"],
                 [
-                    "/admin/appearance", "/admin/access", "/admin/announcements", "/account/security", "/admin/mail",
+                    "/admin/appearance", "/admin/access", "/admin/announcements", "/account/security",
                     "/cluster",
                 ],
             ]

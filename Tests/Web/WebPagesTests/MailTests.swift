@@ -1,3 +1,4 @@
+import RecordCoding
 import BlogIndexing
 @testable import BlogModel
 @testable import BlogOperations
@@ -66,34 +67,18 @@ struct MailTests {
         }
     }
 
-    @Test("Missed mentions are mailed once to those who ask, and one request stops that")
-    func missedMentions() async throws {
+    @Test("One request stops the mails with news")
+    func stopping() async throws {
         try await MailingSite.use { site in
             try await site.addAddress(of: site.bob)
-            try await site.send("/account/email/options", [("missed", "no")], as: site.bob)
-            try await site.send("/posts", [("message", "@bob a secret")], as: site.ada)
-            let reader = Microblog(store: site.queue.database.store)
-            let running = Task { await reader.run() }
-            defer { running.cancel() }
-            try await eventually("the mention is known") {
-                try await reader.notifications.unread.all(of: .member("bob"), only: .init()).count == 1
-                    && reader.view.isServing
-            }
-            try await reader.mail.missed.announce(olderThan: .distantFuture)
-            #expect(try await site.mails().isEmpty)
-            try await site.send("/account/email/options", [("missed", "yes")], as: site.bob)
-            try await reader.mail.missed.announce(olderThan: .epoch)
-            #expect(try await site.mails().isEmpty)
-            for _ in 0..<2 { try await reader.mail.missed.announce(olderThan: .distantFuture) }
-            let mails = try await site.mails()
-            #expect(mails.count == 1 && !mails[0].contains("secret"))
-            let path = String(
-                try #require(mails.first?.firstMatch(of: #/List-Unsubscribe: <https://blog.example([^>]*)>/#)).1)
+            try await site.send("/posts", [("message", "!everybody Hello")], as: site.ada)
+            let mail = try await site.mails(until: "Hello").joined()
+            let path = String(try #require(mail.firstMatch(of: #/List-Unsubscribe: <https://blog.example([^>]*)>/#)).1)
             #expect(try await site.visitor.get(path).status == 200)
-            await #expect(throws: BlogError.self) { try await reader.mail.links.stop(for: "bob", code: "wrong") }
-            #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == true)
+            #expect(try await site.visitor.send(path + "x", [("List-Unsubscribe", "One-Click")]).status == 422)
+            #expect(try await site.queue.mailbox(Mailbox.template())?.getsMissedMail == true)
             #expect(try await site.visitor.send(path, [("List-Unsubscribe", "One-Click")]).status == 200)
-            #expect(try await reader.mail.addresses.confirmed(of: "bob")?.getsMissedMail == false)
+            #expect(try await site.queue.mailbox(Mailbox.template())?.getsMissedMail == false)
         }
     }
 
@@ -177,21 +162,56 @@ struct MailTests {
         }
     }
 
-    @Test("A mail is tried again, and admins see one that was given up")
-    func retries() async throws {
+    @Test("Admins see a pause, and a mail that was given up")
+    func trouble() async throws {
         try await MailingSite.use { site in
             try await site.addAddress(of: site.bob)
-            for (failures, mails) in [(2, 1), (3, 0)] {
-                site.outbox.failures.withLock {
-                    $0 = Array(repeating: SMTPFailure(.other, "451 <later>"), count: failures)
-                }
-                try await site.askForLink("bob")
-                #expect(try await site.mails().count == mails)
-                #expect(try await site.ada.get("/admin").body.contains("Unsent mails") == (mails == 0))
-            }
+            site.outbox.isBusy.withLock { $0 = true }
+            try await site.askForLink("bob")
+            try await eventually("it is a problem") { try await site.ada.get("/admin").body.contains("Mail is paused") }
             #expect(try await site.ada.get("/admin/mail").body.contains("451 &lt;later&gt;"))
+            #expect(try await site.visitor.get("/forgot-password?sent=yes").body.contains("may come late"))
+            site.outbox.isBusy.withLock { $0 = false }
+            #expect(try await site.mails().count == 1)
+            try await eventually("it works") { try await !site.ada.get("/admin/mail").body.contains("Mail is paused") }
+            site.outbox.failures.withLock { $0 = [SMTPFailure(.refused, "552 5.2.2 full")] }
+            try await site.askForLink("bob")
+            #expect(try await site.mails().isEmpty)
+            #expect(try await site.ada.get("/admin").body.contains("Unsent mails"))
             try await site.send("/admin/mail/clear", as: site.ada)
             #expect(try await !site.ada.get("/admin").body.contains("Unsent mails"))
+        }
+    }
+
+    @Test("The page explains a refused login, and keeps the former settings")
+    func refusedLogin() async throws {
+        try await MailingSite.use { site in
+            #expect(try await site.ada.get("/admin/mail").body.contains("Next step: Create a group"))
+            let former = try await site.queue.storedSettings()?.id
+            site.outbox.failures.withLock { $0 = [SMTPFailure(.login, "535 no")] }
+            let reply = try await site.send("/admin/mail", MailingSite.settings, as: site.ada)
+            #expect(reply.status == 422 && reply.body.contains("app password") && reply.body.contains("535 no"))
+            #expect(try await site.queue.storedSettings()?.id == former)
+        }
+    }
+
+    @Test("A member without a password replaces an address that has died")
+    func deadAddress() async throws {
+        try await MailingSite.use { site in
+            let hilde = try await site.newcomer()
+            try await site.send("/account/email/confirm", [("code", try await site.code())], as: hilde)
+            site.outbox.failures.withLock { $0 = [SMTPFailure(.deadAddress, "550 5.1.1 unknown")] }
+            try await site.askForLink("hilde@example.org")
+            #expect(try await site.mails().isEmpty)
+            for path in ["/home", "/notifications"] {
+                #expect(try await hilde.get(path).body.contains("The mail server refuses your"))
+            }
+            #expect(try await site.queue.mailbox(Mailbox.template()) == nil)
+            #expect(try await site.queue.count(PasswordLink.layout.template()) == 0)
+            try await site.send("/account/email", [("address", "hilde@example.net")], as: hilde)
+            try await site.send("/account/email/confirm", [("code", try await site.code())], as: hilde)
+            #expect(try await site.queue.mailbox(Mailbox.template())?.address == "hilde@example.net")
+            #expect(try await !hilde.get("/home").body.contains("The mail server refuses your"))
         }
     }
 
@@ -239,8 +259,13 @@ struct MailTests {
         }
         let address = try #require(MailAddress("o'neil+club@example.org"))
         let subject = text + String(repeating: "日本語", count: 30)
-        let message = MailMessage(from: address, to: address, subject: subject, body: subject, id: 1, seconds: 1).text
+        let message = MailMessage(
+            from: address, named: subject, to: address, subject: subject, body: subject, id: 1, seconds: 1
+        ).text
         #expect(!message.contains("Bcc") && message.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 76 })
+        let quoted = MailMessage(
+            from: address, named: #"A" <e@f>, \"#, to: address, subject: "", body: "", id: 1, seconds: 1)
+        #expect(quoted.text.hasPrefix(#"From: "A\" <e@f>, \\" <o'neil"#))
         try await MailingSite.use { site in
             try await site.addAddress(of: site.bob)
             await site.queue.database.mail(to: "bob", subject: "About \(text)", ["A warning."], quoting: text)

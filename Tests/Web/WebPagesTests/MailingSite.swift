@@ -35,10 +35,11 @@ struct MailingSite {
     static func use(_ body: (MailingSite) async throws -> Void) async throws {
         let (store, outbox) = (InMemoryTupleStore(), Outbox())
         var transport = MailTransport()
-        (transport.interval, transport.retrySeconds) = (.milliseconds(20), [0, 0])
+        (transport.interval, transport.probeSeconds) = (.milliseconds(20), [0])
+        transport.check = { _, _ in outbox.failures.withLock { $0.popLast() } }
         transport.send = { _, message, _ in
             if let failure = outbox.failures.withLock({ $0.popLast() }) { return failure }
-            if outbox.isBusy.withLock({ $0 }) { return SMTPFailure(.other, "451 later") }
+            if outbox.isBusy.withLock({ $0 }) { return SMTPFailure(.other, "451 <later>") }
             let parts = message.text.components(separatedBy: "\r\n\r\n")
             let text = Data(base64Encoded: parts[1].replacing("\r\n", with: "")) ?? Data()
             outbox.mails.withLock { $0.append(parts[0] + "\n\n" + String(decoding: text, as: UTF8.self)) }

@@ -1,3 +1,4 @@
+import RecordCoding
 import BlogIndexing
 import MicroblogHTTP
 @testable import BlogModel
@@ -49,7 +50,9 @@ struct NewsMailTests {
             try await post("Bring the scores, @bob", site)
             let first = try await site.mails(until: "Bring the scores")
             #expect(first.count == 1 && first[0].contains("List-Unsubscribe: <https://blog.example/stop-mail?"))
-            try await NewsCollector(database: blog.database).collect()
+            try await NewsCollector(blog.mail.news).collect()
+            // An hour passes.
+            try await blog.database.takeAll(MailMarker.layout.template(), BlogSpaces.credentials)
             try await post("a secret", site, warning: "Surprise")
             let second = try await site.mails(until: "Surprise")
             #expect(second.count == 1 && !second[0].contains("secret"))
@@ -64,7 +67,7 @@ struct NewsMailTests {
                 try Poll(options: ["Monday", "Friday"], lasting: 3_600, from: blog.clock.now))
             _ = try await blog.posts.post(draft, as: ada)
             let mail = try await site.mails(until: "We need a day").joined().replacing("\r\n", with: "\n")
-            #expect(mail.contains("> We need a day.\n>\n> Which one?\n> - Monday\n> - Friday\n"))
+            #expect(mail.contains("\n\n@ada: We need a day.\n\nWhich one?\n- Monday\n- Friday\n"))
         }
     }
 
@@ -91,12 +94,31 @@ struct NewsMailTests {
             try await blog.mail.setTexts(.off, by: .operator("a test"))
             // An attempt that began before these changes must end first.
             func waiting() async throws -> [QueuedMail] { try await site.queue.waiting(.linearizable) }
-            try await eventually("only the cancellation waits") { try await waiting().map(\.isCancellation) == [true] }
-            let before = try await waiting()
-            try await eventually("it is tried again") { try await waiting() != before }
+            try await eventually("the cancellation waits") { try await waiting().contains(where: \.isCancellation) }
+            let before = try await site.queue.pause()?.attempts ?? 0
+            try await eventually("it is tried again") { try await site.queue.pause()?.attempts ?? 0 > before + 1 }
+            for (user, sees) in [(site.ada, true), (site.bob, false)] {
+                let page = try await user.get(PagePath.post(id, by: "ada")).body
+                #expect(page.contains("Mails that still wait: 1. The mail server takes none") == sees)
+            }
             site.outbox.isBusy.withLock { $0 = false }
             let mails = try await site.mails(until: "An event was cancelled")
             #expect(mails.count == 1 && !mails[0].contains("Rehearsal"))
+        }
+    }
+
+    @Test("An owner sees that her second post waits for the end of the hour")
+    func held() async throws {
+        try await use { site, blog, ada in
+            try await post("First", site)
+            _ = try await site.mails(until: "First")
+            let id = try await blog.posts.post(Draft(message: "Second", topic: GroupID.everybody.topic), as: ada)
+            let path = PagePath.post(id, by: "ada")
+            try await eventually("it waits") {
+                try await site.ada.get(path).body.contains("Mails that still wait: 1. Each")
+            }
+            _ = try await site.bob.get(path)
+            #expect(try await !site.ada.get(path).body.contains("Mails that still wait"))
         }
     }
 
@@ -181,12 +203,12 @@ struct NewsMailTests {
             -> Bool
         {
             id = id.next
-            var item = MailedNews.Item(.init(id: NotificationID(id), kind: .groupNews, from: sender))
+            var item = MailedNews.Item(.init(id: NotificationID(id), kind: .groupNews, from: sender), .event, at: time)
             (item.event, item.isCancellation) = (TupleID(UInt64(event)), cancels)
             return record.admit(item, at: time)
         }
         let mailed = (1...100).filter { admits($0) }
-        #expect(mailed.count == BlogLimits.newsMailsPerSender && record.excess.count == 100 - mailed.count)
+        #expect(mailed.count == BlogLimits.eventMailsPerSender && record.excess.count == 100 - mailed.count)
         let cancellations = [1, 1, 100].map { admits($0, cancels: true) }
         #expect(cancellations == [true, false, false])
         let others = [admits(101, from: "ann"), admits(102, at: .epoch + .days(1))]

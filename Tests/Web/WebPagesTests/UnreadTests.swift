@@ -1,6 +1,8 @@
+import BlogModel
+import BlogIndexing
 @testable import BlogOperations
 import BlogStore
-import Microblog
+@testable import Microblog
 @testable import TestGateway
 import Testing
 import TupleSpace
@@ -24,14 +26,17 @@ struct UnreadTests {
         return counts
     }
 
-    /// The mails that a newly started server sends.
+    /// The texts that a newly started server would mail.
     private func mails(_ site: MailingSite) async throws -> [String] {
         let server = Microblog(store: site.queue.database.store)
-        let running = Task { await server.run() }
-        defer { running.cancel() }
+        let following = Task { await server.database.index.follow(server.database.store) }
+        defer { following.cancel() }
         try await eventually("it serves") { server.view.isServing }
-        try await server.mail.missed.announce(olderThan: .distantFuture)
-        return try await site.mails()
+        var (mail, bundle) = (QueuedMail(name: "bob", address: "", subject: "", time: .epoch), MailBundle(.hourly))
+        bundle.ranges[.mention] = TupleID(1)...TupleID.max
+        mail.bundle = bundle
+        guard case .ready(_, let written) = try await server.mail.letters.draft(of: [mail]) else { return [] }
+        return written.body.split(separator: "\n").filter { $0.hasPrefix("@ada: ") }.map(String.init)
     }
 
     @Test("are the same for pages, apps and mail, whichever way a mention was seen")
@@ -76,7 +81,7 @@ struct UnreadTests {
             _ = try await ada.ask("PUT", "/api/v1/statuses/\(missed)", #"{"status":"for @bob"}"#)
             _ = try await bob.ask("GET", "/api/v1/statuses/\(missed)")
             #expect(try await counts(site, bob) == [2])
-            #expect(try await mails(site).map { $0.contains("not seen: 1.") } == [true])
+            #expect(try await mails(site) == ["@ada: for @bob"])
             #expect(try await site.bob.get("/notifications").body.ranges(of: #"<li class="new">"#).count == 2)
             #expect(try await counts(site, bob) == [0])
 

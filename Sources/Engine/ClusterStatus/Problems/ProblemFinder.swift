@@ -29,7 +29,7 @@ struct ProblemFinder {
         guard status.own != nil else { return [] }
         let found =
             silentServers + sickServers + missingLinks + conditions + space + files + certificates + machines + backups
-            + (name.map { NameProblems($0).all } ?? [])
+            + mail + (name.map { NameProblems($0).all } ?? [])
         guard found.count > 1 else { return found }
         return SiteProblem.Kind.allCases.flatMap { kind in found.filter { $0.kind == kind } }
     }
@@ -172,6 +172,8 @@ struct ProblemFinder {
         }
         return found
     }
+
+    private var mail: [SiteProblem] { status.site?.mailPause.map { [.pausedMail($0)] } ?? [] }
 
     private var backups: [SiteProblem] {
         guard let site = status.site?.backups else { return [] }

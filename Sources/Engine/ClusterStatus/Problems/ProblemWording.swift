@@ -272,6 +272,14 @@ extension SiteProblem {
 
     // MARK: - Backups
 
+    static func pausedMail(_ pause: SiteFacts.MailPause) -> Self {
+        Self(
+            .mailPaused, Phrase("Mail is paused"),
+            consequence: Phrase("News and links for signing in wait. The site keeps trying."), remedy: pause.remedy
+        )
+        .with(detail: pause.reply.isEmpty ? nil : pause.reply)
+    }
+
     static func failedBackup(_ error: String) -> Self {
         Self(.backupFailed, Phrase("The last backup has failed"), consequence: backupRisk, remedy: checkBackups)
             .with(detail: error)

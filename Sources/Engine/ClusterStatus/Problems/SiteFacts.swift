@@ -1,3 +1,5 @@
+import Localization
+
 /// The facts about the site's health that are in its stored data.
 package struct SiteFacts: Sendable, Equatable {
     package enum MissingBackup: Sendable, Equatable {
@@ -38,6 +40,16 @@ package struct SiteFacts: Sendable, Equatable {
         package init() {}
     }
 
+    package struct MailPause: Sendable, Equatable {
+        package var remedy: Phrase
+        /// The mail server's words, without addresses.
+        package var reply: String
+
+        package init(remedy: Phrase, reply: String) { (self.remedy, self.reply) = (remedy, reply) }
+    }
+
+    /// Nil while the mail server works, or mail is off.
+    package var mailPause: MailPause?
     package var backups = Backups()
     package var certificates: [Certificate] = []
 

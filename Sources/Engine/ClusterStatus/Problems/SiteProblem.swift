@@ -19,6 +19,7 @@ package struct SiteProblem: Sendable, Equatable {
         case certificate
         case filesLost = "files-lost"
         case objectStore = "object-store"
+        case mailPaused = "mail-paused"
         case clock
         case diskSlow = "disk-slow"
         case logBlocked = "log-blocked"
@@ -40,13 +41,15 @@ package struct SiteProblem: Sendable, Equatable {
                 .roomForPosts, .filesLost, .diskSlow, .filesScarce, .serverStarting:
                 true
             case .portClosed, .dnsRecords, .diskSpace, .certificate, .objectStore, .clock, .logBlocked, .backupFailed,
-                .backupTrial, .backupOld, .backupSameDisk, .rolledBack:
+                .backupTrial, .backupOld, .backupSameDisk, .rolledBack, .mailPaused:
                 false
             }
         }
 
         /// The page where an admin learns more.
-        package var page: String { concernsBackups ? "/admin/backups" : "/cluster" }
+        package var page: String {
+            concernsBackups ? "/admin/backups" : self == .mailPaused ? "/admin/mail" : "/cluster"
+        }
 
         package var concernsBackups: Bool {
             [.rolledBack, .backupFailed, .backupTrial, .backupOld, .backupSameDisk].contains(self)
@@ -82,7 +85,7 @@ package struct SiteProblem: Sendable, Equatable {
             case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .memory, .roomForPosts, .certificate,
                 .dnsRecords, .filesLost, .objectStore, .diskSlow, .backupFailed, .backupTrial, .backupOld,
                 .backupSameDisk,
-                .rolledBack, .filesScarce:
+                .rolledBack, .filesScarce, .mailPaused:
                 kind.rawValue
             }
     }

@@ -48,7 +48,7 @@ struct ReadState {
     func unread(for reader: Reader, only selection: NotificationSelection, upTo limit: Int) -> [BlogNotification] {
         var found: [BlogNotification] = []
         // Apps expect their count to begin at the marker.
-        let start = selection.channel == .dailyMail ? .zero : lastRead
+        let start = selection.channel == .mail ? .zero : lastRead
         state.notificationFeed.forEach(of: reader, only: selection, above: start, where: { !isRead($0) }) {
             if found.count < limit { found.append($0) }
             return found.count < limit

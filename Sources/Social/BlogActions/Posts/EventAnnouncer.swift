@@ -17,9 +17,18 @@ struct EventAnnouncer: BlogService {
     private static let typingErrors = 2
 
     /// The news of a move, a cancellation or its undoing. Nil if the user cannot post for the event's audience.
-    func update(for change: EventNews.Change, of event: Post, by user: SignedInUser) async throws -> NewsUpdate? {
+    /// - Parameter before: the event's time and place until now.
+    func update(for change: EventNews.Change, of event: Post, from before: Occasion? = nil, by user: SignedInUser)
+        async throws -> NewsUpdate?
+    {
         let (former, pause) = try await present(of: event.id)
-        guard let news = news(of: change, in: event, by: user) else { return nil }
+        guard var news = news(of: change, in: event, by: user) else { return nil }
+        if change != .cancelled, let now = event.details.event?.occasion {
+            // After quick changes, people know only the first time.
+            let isQuick = pause.map { $0.holdsChange || !$0.isOver(at: clock.now) } == true
+            let known = [isQuick ? former?.details.news?.former : nil, before]
+            news.former = known.compactMap { $0 }.first { !$0.hasTimeAndPlace(of: now) }
+        }
         return update(replacing: former, during: pause, by: post(news, like: event, by: user), after: change)
     }
 
@@ -121,7 +130,7 @@ struct EventAnnouncer: BlogService {
     /// The news of a deleted event.
     private static func forListeners(_ post: Post, keepingTitle: Bool) -> Post {
         guard var news = post.details.news else { return post }
-        (news.isOfDeletion, news.place) = (true, "")
+        (news.isOfDeletion, news.place, news.former) = (true, "", nil)
         if !keepingTitle { news.title = "" }
         var post = post
         post.move(to: Destination(deleting: post))

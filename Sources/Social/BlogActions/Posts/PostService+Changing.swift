@@ -62,7 +62,7 @@ extension PostService {
             guard let new else { return }
             let announcer = EventAnnouncer(database: database)
             var news: NewsUpdate?
-            if let change { news = try await announcer.update(for: change, of: new, by: user) }
+            if let change { news = try await announcer.update(for: change, of: new, from: former.occasion, by: user) }
             if news == nil { news = try await announcer.update(renaming: new) }
             let end = isWeekly ? nil : SeriesEnd(of: id, database)
             try await save(new, over: post, news, as: user, by: right)

@@ -55,7 +55,7 @@ package struct Events {
         }
     }
 
-    func hasAnswered(_ name: AccountName, _ post: TupleID) -> Bool {
+    package func hasAnswered(_ name: AccountName, _ post: TupleID) -> Bool {
         state.details(of: post)?.event.flatMap { answer(of: name, $0, in: post) } != nil
     }
 

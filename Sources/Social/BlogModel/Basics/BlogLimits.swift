@@ -59,9 +59,13 @@ import BlogText
     /// The same for mails with news. The second half is kept for people with a cancellation. Further news waits in the notifications.
     package static let waitingNewsMails = 20_000
     /// In a day, from one member who is no staff to one recipient. News of events that the recipient has answered may double it.
-    package static let newsMailsPerSender = 20
-    /// The days for which a mail with news is tried.
-    package static let newsMailDays = 4
+    package static let eventMailsPerSender = 20
+    /// The posts in one mail.
+    package static let bundledPosts = 100
+    /// Older posts are not mailed.
+    package static let bundledDays = 4
+    /// The days after which a mail about an account, or one that was set aside, is given up.
+    package static let mailDays = 7
     /// The mails that were given up, and that admins still see.
     package static let failedMails = 100
     /// The admins who are told of the site's problems. One transaction tells all of them.

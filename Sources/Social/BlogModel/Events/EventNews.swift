@@ -20,6 +20,8 @@ package struct EventNews: Hashable, Sendable {
     package var title: String
     package let start: EventTime
     package var place: String
+    /// The time and place before a move.
+    package var former: Occasion?
     /// The listeners whom their choice in the event's group would not notify.
     package var guests: Set<AccountName> = []
     /// Whether the event was deleted. Only its listeners may then read the post.
@@ -58,6 +60,7 @@ package struct EventNews: Hashable, Sendable {
         (title, place, guests) = (
             entries["title"]?.text ?? "", entries["place"]?.text ?? "", Set(names.compactMap(\.name))
         )
+        former = entries["former"]?.entries.flatMap { Occasion($0) }
         (isOfDeletion, isSilent) = (entries["deleted"] == .bool(true), entries["silent"] == .bool(true))
     }
 
@@ -67,6 +70,7 @@ package struct EventNews: Hashable, Sendable {
             "place": .string(place), "guests": .list(guests.sorted().map { .name($0) }),
             "author": source.author.map { .name($0) }, "owner": source.isByOwner ? nil : .bool(false),
             "deleted": isOfDeletion ? .bool(true) : nil, "silent": isSilent ? .bool(true) : nil,
+            "former": former?.value,
         ])
     }
 }

@@ -20,7 +20,7 @@ package enum UsedMailQuota {
     }
 }
 
-/// The newest item of a kind, such as a report, about which a moderator got a mail.
+/// The newest report about which a moderator got a mail, or an id with the time of a person's last `MailBundle` of a kind.
 package enum MailMarker {
     package enum Column: Int, CaseIterable { case user, kind, newest }
     package static let layout = RecordLayout<Column>(
@@ -28,14 +28,18 @@ package enum MailMarker {
         onAccountDeletion: .remove(whereNamedIn: [.user]),
         afterRestore: .fromBackup)
 
-    package static func fields(user: Value, kind: Value, newest: Value) -> [Value] {
-        layout.fields {
+    package static func steps(toSet kind: String, of name: AccountName, to newest: TupleID) -> [Transaction.Step] {
+        let fields = layout.fields {
             switch $0 {
-            case .user: user
-            case .kind: kind
-            case .newest: newest
+            case .user: .name(name)
+            case .kind: .string(kind)
+            case .newest: .id(newest)
             }
         }
+        return [
+            .remove(credential: layout.template([.user: .name(name), .kind: .string(kind)])),
+            .write(fields, to: layout.space),
+        ]
     }
 }
 

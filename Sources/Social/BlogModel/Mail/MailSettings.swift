@@ -30,13 +30,17 @@ package struct MailSettings: Equatable, Sendable {
 
     package init(_ fields: [Value], _ seal: MailSeal) {
         let entries = Self.layout.row(fields)?[.map].entries ?? []
-        sender = entries["sender"]?.text ?? ""
+        sender = Self.sender(in: fields)
         server.host = entries["host"]?.text ?? ""
         server.port = entries["port"]?.int ?? server.port
         server.security = entries["security"]?.text.flatMap(SMTPServer.Security.init) ?? .startTLS
         server.user = entries["user"]?.text ?? ""
         server.password = seal.open(entries["password"]) ?? ""
         server.authority = entries["authority"]?.text ?? ""
+    }
+
+    package static func sender(in fields: [Value]) -> String {
+        layout.row(fields)?[.map].entries?["sender"]?.text ?? ""
     }
 
     package func fields(_ seal: MailSeal) -> [Value] {

@@ -25,10 +25,12 @@ package struct Mailbox: Equatable, Sendable {
     package var language: String
     /// Whether a moderator or admin hears of reports and other work that waits.
     package var getsStaffMail = true
-    /// Whether the person gets news at once, and the daily mail about notifications that they have not seen.
+    /// Whether the person gets news: see `MailPace`.
     package var getsMissedMail = true
     /// False until somebody who holds the account has used the link or the code. The address may be mistyped, and its reader a stranger.
     package var signsIn = true
+    /// Whether the mail server has said that this unconfirmed address does not exist.
+    package var isDead = false
 
     package init(of name: AccountName, address: String, language: String) {
         self.name = name
@@ -46,14 +48,16 @@ package struct Mailbox: Equatable, Sendable {
         getsStaffMail = entries["staff"] != .bool(false)
         getsMissedMail = entries["missed"] == .bool(true)
         signsIn = entries["signs in"] != .bool(false)
+        isDead = entries["dead"] == .bool(true)
     }
 
     package var say: Language { Languages.named(language) ?? Languages.english }
 
-    private var map: Value {
+    private func map(isDead: Bool = false) -> Value {
         .map([
             "address": .string(address), "language": .string(language), "staff": .bool(getsStaffMail),
             "missed": getsMissedMail ? .bool(true) : nil, "signs in": signsIn ? nil : .bool(false),
+            "dead": isDead ? .bool(true) : nil,
         ])
     }
 
@@ -62,7 +66,7 @@ package struct Mailbox: Equatable, Sendable {
             switch $0 {
             case .user: .name(name)
             case .address: .string(address.lowercased())
-            case .map: map
+            case .map: map()
             }
         }
     }
@@ -80,12 +84,12 @@ package struct Mailbox: Equatable, Sendable {
     }
 
     /// The tuple of an address that waits for its confirmation.
-    package func fields(confirmedBy code: Secret) -> [Value] {
+    package func fields(confirmedBy code: Secret, isDead: Bool = false) -> [Value] {
         Self.unconfirmedLayout.fields {
             switch $0 {
             case .user: .name(name)
             case .digest: .string(code.digest.text)
-            case .map: map
+            case .map: map(isDead: isDead)
             }
         }
     }

@@ -1,18 +1,25 @@
 import RecordCoding
 import TupleSpace
 
-/// Remembers which news was queued for one person, so that each is mailed once and no member floods them.
+/// Remembers which news was queued for one person, so that each is mailed once and no member floods them with events.
 package struct MailedNews: Equatable, Sendable {
     /// The facts about a notification that decide whether it gets a mail.
     package struct Item: Sendable {
         package let notification: BlogNotification
+        package var pace: MailPace
+        package let time: WallTime
+        package var isUnread = true
         package var event: TupleID?
         package var isCancellation = false
         /// Whether the recipient has answered the event.
         package var isAnswered = false
         package var isByStaff = false
 
-        package init(_ notification: BlogNotification) { self.notification = notification }
+        package init(_ notification: BlogNotification, _ pace: MailPace, at time: WallTime) {
+            (self.notification, self.pace, self.time) = (notification, pace, time)
+        }
+
+        package var id: TupleID { notification.id.tuple }
     }
 
     private struct Charge: Equatable {
@@ -31,11 +38,13 @@ package struct MailedNews: Equatable, Sendable {
     private let name: AccountName
     /// Zero until the record is stored.
     private var version: UInt64 = 0
-    /// All news up to this one is handled, except reminders.
+    /// All news of events up to this one is handled, except reminders.
     package var newest = TupleID.zero
+    /// The same for the paces that are mailed in bundles.
+    package var bundled: [MailPace: TupleID] = [:]
     /// The handled reminders of the last days. A reminder can appear after news with a higher id.
     package var reminders: [TupleID] = []
-    /// The notifications beyond a sender's quota. The daily mail counts them.
+    /// The news of events beyond a sender's quota. It goes into the daily mail.
     package private(set) var excess: [TupleID] = []
     /// The events whose last mail said that they take place.
     private var announced: [TupleID] = []
@@ -50,6 +59,7 @@ package struct MailedNews: Equatable, Sendable {
         func list(_ value: Value?) -> [Value] { if case .list(let list)? = value { list } else { [] } }
         version = row[.version].unsigned ?? 0
         newest = entries["newest"]?.tupleID ?? .zero
+        for pace in MailPace.bundled { bundled[pace] = entries[pace.rawValue]?.tupleID ?? newest }
         reminders = list(entries["reminders"]).compactMap(\.tupleID)
         excess = list(entries["excess"]).compactMap(\.tupleID)
         announced = list(entries["announced"]).compactMap(\.tupleID)
@@ -58,14 +68,31 @@ package struct MailedNews: Equatable, Sendable {
             .map { Charge(sender: $0, time: $1) }
     }
 
-    /// Records a notification as handled. Call it in the order of the ids.
+    /// Whether no mail was queued for a notification yet.
+    package func lacks(_ item: Item) -> Bool {
+        if item.pace != .event { return item.id > bundled[item.pace, default: .zero] }
+        return item.notification.kind == .eventReminder ? !reminders.contains(item.id) : item.id > newest
+    }
+
+    /// The item with the pace at which it goes to this person.
+    package func placing(_ item: Item) -> Item {
+        var item = item
+        if item.pace == .event, excess.contains(item.id) { item.pace = .other }
+        return item
+    }
+
+    package mutating func note(_ bundle: MailBundle) {
+        for (pace, range) in bundle.ranges { bundled[pace] = range.upperBound }
+    }
+
+    /// Records news of an event as handled. Call it in the order of the ids.
     /// - Returns: whether it gets a mail of its own.
     package mutating func admit(_ item: Item, at now: WallTime) -> Bool {
         let (id, sender) = (item.notification.id.tuple, item.notification.from)
         if item.notification.kind == .eventReminder { reminders.append(id) } else { newest = id }
         charges.removeAll { $0.time + .days(1) <= now }
         if !item.isByStaff, !isOwed(item) {
-            let quota = BlogLimits.newsMailsPerSender * (item.isAnswered ? 2 : 1)
+            let quota = BlogLimits.eventMailsPerSender * (item.isAnswered ? 2 : 1)
             guard charges.count(where: { $0.sender == sender }) < quota, charges.count < Self.remembered else {
                 excess.append(id)
                 return false
@@ -90,10 +117,12 @@ package struct MailedNews: Equatable, Sendable {
     /// These steps fail if another server has changed the record since it was read.
     package var stepsToStore: [Transaction.Step] {
         func list(_ ids: [TupleID]) -> Value { .list(ids.suffix(Self.remembered).map { .id($0) }) }
+        func mark(_ pace: MailPace) -> Value { .id(bundled[pace, default: .zero]) }
         let map = Value.map([
             "newest": .id(newest), "reminders": list(reminders), "excess": list(excess), "announced": list(announced),
             "cancelled": list(cancelled), "senders": .list(charges.map { .name($0.sender) }),
-            "times": .list(charges.map { .time($0.time) }),
+            "times": .list(charges.map { .time($0.time) }), "owners": mark(.ownersPost), "mentions": mark(.mention),
+            "others": mark(.other),
         ])
         let fields = Self.layout.fields {
             switch $0 {

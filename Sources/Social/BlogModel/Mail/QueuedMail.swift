@@ -1,6 +1,4 @@
-import Localization
 import RecordCoding
-import SMTP
 import TupleSpace
 
 /// A mail that waits, or was given up. Kept as `("mail", "news mail" or "failed mail", name, number, map)` in the credentials.
@@ -34,36 +32,28 @@ package struct QueuedMail: Equatable, Sendable {
     /// An admin waits for the result, so there is only one attempt.
     package var isTest = false
     package var attempts = 0
-    /// The time of the next attempt, unless the settings change before.
-    package var due: WallTime = .epoch
-    /// The id of the settings with which the last attempt failed.
-    package var settings: TupleID = .zero
+    /// Whether the mail server has refused this mail, and accepted the next one. Its refusals then pause nothing.
+    package var isSetAside = false
     package var problem: MailProblem?
     /// The text in the body that stands for the code of a password link. The code is made when the mail is sent, so that it is never stored.
     package var placeholder: String?
-    /// The link that stops such mails, sealed by `MailSeal`.
+    /// The link that stops such mails, sealed by `MailSeal`. Only releases before 0.6.0 have queued mails with one.
     package var stopLink: Value?
     /// The notification from which the mail is written when it is sent. The stored subject is only for the admins' list.
     package var news: NotificationID?
     package var isCancellation = false
+    /// The event that the news is about.
+    package var event: TupleID?
+    /// Replaces the one notification, which is then the bundle's newest.
+    package var bundle: MailBundle?
 
     package init(
         name: AccountName, number: UInt64 = UInt64.random(in: 0...UInt64(Int64.max)), address: String, subject: String,
-        body: Value? = nil, time: WallTime, isTest: Bool = false, attempts: Int = 0, due: WallTime = .epoch,
-        settings: TupleID = .zero, problem: MailProblem? = nil, placeholder: String? = nil
+        body: Value? = nil, time: WallTime
     ) {
-        self.name = name
-        self.number = number
-        self.address = address
-        self.subject = subject
-        self.body = body
-        self.time = time
-        self.isTest = isTest
-        self.attempts = attempts
-        self.due = due
-        self.settings = settings
-        self.problem = problem
-        self.placeholder = placeholder
+        (self.name, self.number, self.address, self.subject, self.body, self.time) = (
+            name, number, address, subject, body, time
+        )
     }
 
     /// The text that stands for the link's `SignInCode`.
@@ -82,16 +72,14 @@ package struct QueuedMail: Equatable, Sendable {
         (news == nil ? Self.layout : Self.newsLayout).template([.user: .name(name), .number: .unsigned(number)])
     }
 
-    /// - Parameter current: the id of the site's mail settings.
-    package func isDue(at now: WallTime, settings current: TupleID) -> Bool { due <= now || settings < current }
-
     package var fields: [Value] {
         let entries: KeyValuePairs<String, Value?> = [
             "address": .string(address), "subject": .string(subject), "body": body, "time": .time(time),
-            "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .time(due), "settings": .id(settings),
+            "test": .bool(isTest), "attempts": .int(Int64(attempts)),
             "placeholder": placeholder.map { .string($0) }, "cause": problem.map { .string($0.cause) },
             "detail": problem.map { .string($0.detail) }, "stop": stopLink, "news": news.map { .id($0.tuple) },
-            "cancellation": isCancellation ? .bool(true) : nil,
+            "cancellation": isCancellation ? .bool(true) : nil, "event": event.map { .id($0) }, "bundle": bundle?.value,
+            "aside": isSetAside ? .bool(true) : nil,
         ]
         return (news != nil ? Self.newsLayout : body == nil ? Self.failedLayout : Self.layout).fields {
             switch $0 {
@@ -119,44 +107,9 @@ extension QueuedMail {
         news = entries["news"]?.notificationID
         isCancellation = entries["cancellation"] == .bool(true)
         attempts = entries["attempts"]?.int ?? 0
-        due = entries["due"]?.time ?? .epoch
-        settings = entries["settings"]?.tupleID ?? .zero
-        problem = entries["cause"]?.text.map { MailProblem(cause: $0, detail: entries["detail"]?.text ?? "") }
-    }
-}
 
-/// Why a mail was not sent.
-package struct MailProblem: Equatable, Sendable {
-    /// An `SMTPFailure.Cause`, or one of those below.
-    var cause: String
-    var detail = ""
-
-    package init(cause: String, detail: String = "") {
-        self.cause = cause
-        self.detail = detail
-    }
-
-    package static let queueFull = MailProblem(cause: "queue-full")
-    package static let turnedOff = MailProblem(cause: "turned-off")
-    package static let restored = MailProblem(cause: "restored")
-
-    /// The problem and its remedy, with the mail server's own words.
-    package var phrase: Phrase { detail.isEmpty ? advice : "\(advice) (\(detail))" }
-
-    /// The same for logs, which must not contain addresses.
-    package var error: BlogError { BlogError(.outOfOrder, advice) }
-
-    private var advice: Phrase {
-        switch SMTPFailure.Cause(rawValue: cause) {
-        case .noLibrary: Phrase("A server of this site lacks libcurl. Install the package libcurl4 on all of them.")
-        case .connection: Phrase("The mail server does not answer. Check its name, its port and the firewall.")
-        case .encryption: Phrase("The mail server does not offer this encryption at this port.")
-        case .certificate: Phrase("The mail server’s certificate is not trusted. Check its name, or add its authority.")
-        case .login: Phrase("The mail server needs another user name or password.")
-        case nil where self == .queueFull: Phrase("Too many mails are waiting. Try again later.")
-        case nil where self == .turnedOff: Phrase("This site sends no e-mail.")
-        case nil where self == .restored: Phrase("This mail was in a restored backup, and may have been sent before.")
-        case .refused, .other, nil: Phrase("The mail server has not accepted the mail.")
-        }
+        problem = MailProblem(entries)
+        (event, isSetAside) = (entries["event"]?.tupleID, entries["aside"] == .bool(true))
+        bundle = entries["bundle"]?.entries.flatMap { MailBundle($0) }
     }
 }

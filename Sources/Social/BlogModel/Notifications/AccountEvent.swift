@@ -42,6 +42,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case pauseComing = "pause"
     /// For admins. The detail says why the provider cannot be reached.
     case providerDown = "provider down"
+    case deadAddress = "dead address"
 
     package func phrase(_ detail: Phrase) -> Phrase {
         switch self {
@@ -74,6 +75,9 @@ package enum AccountEvent: String, Sendable, CaseIterable {
             Phrase(
                 "Your team’s provider does not answer. Until it does, people who have left keep their access. \(detail)"
             )
+        case .deadAddress:
+            Phrase(
+                "The mail server refuses your e-mail address, so you get no mail. Check the address in your settings.")
         case .recovered: Phrase("Your account was secured against intruders. \(detail)")
         case .followersOnlyChange:
             Phrase(
@@ -89,6 +93,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
             Phrase("Your account’s security")
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
         case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
+        case .deadAddress: nil
         case .groupIsBack, .joinedByLink, .recovered, .siteProblem, .problemSolved, .pauseComing, .providerDown: nil
         }
     }

@@ -69,7 +69,10 @@ package enum AccountNotice: Equatable, Sendable {
     /// Replaces the title of the notification's kind.
     package var title: Phrase? { concernsSite ? Phrase("Your site") : nil }
     /// The page that says more, if there is one.
-    package var path: String? { concernsSite ? "/admin" : nil }
+    package var path: String? {
+        if case .event(.deadAddress, _, _) = self { return Mailbox.settingsPath }
+        return concernsSite ? "/admin" : nil
+    }
 
     package var phrase: Phrase {
         switch self {

@@ -7,10 +7,9 @@ package struct Channels: OptionSet, Sendable {
     package static let page = Channels(rawValue: 1 << 0)
     /// The lists and streams of apps, and push messages. `AppTypes` then decides for each app.
     package static let apps = Channels(rawValue: 1 << 1)
-    /// A mail of its own, at once.
+    /// `MailPace` says when.
     package static let mail = Channels(rawValue: 1 << 2)
-    /// The daily mail counts it while it is unread.
-    package static let dailyMail = Channels(rawValue: 1 << 3)
+
 }
 
 /// Says whether a person hears of something, and by which channels. `NotificationFeed` asks this for pages, apps, push and mail.
@@ -36,9 +35,9 @@ package struct Hearing: Sendable {
         guard mayRead, isGuest || isChosen && !mutesSender && !mutesThread && !isFiltered else { return [] }
         let all: Channels =
             switch kind {
-            case .groupNews, .eventChange, .eventReminder, .eventGone: [.page, .apps, .mail]
-            case .groupPost: [.apps, .dailyMail]
-            case .mention, .addedToGroup, .announcement: [.page, .apps, .dailyMail]
+            case .groupNews, .eventChange, .eventReminder, .eventGone, .mention, .addedToGroup, .announcement:
+                [.page, .apps, .mail]
+            case .groupPost: [.apps, .mail]
             case .favourite, .boost, .follow, .followRequest, .status, .update, .quote, .quotedUpdate, .poll, .report,
                 .severed, .undelivered, .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate:
                 [.page, .apps]

@@ -43,7 +43,7 @@ extension PostDetails {
     /// The attachments that apps and other instances can show.
     package var attachmentsWithoutPDFs: [AttachedPicture] { attachments.filter { $0.label == nil } }
 
-    /// Adds a line for each PDF to the text of a mail or a push notification.
+    /// Adds a line for each PDF to the text of a push notification.
     package func namingPDFs(after text: String) -> String {
         ([text].filter { !$0.isEmpty } + attachments.compactMap { $0.label?.line }).joined(separator: "\n")
     }

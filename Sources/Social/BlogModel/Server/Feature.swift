@@ -9,11 +9,13 @@ package enum Feature: Sendable, CaseIterable {
     case eventsOfGroups, newsForListeners, keptGroups
     /// Accounts without a password, links that sign in, and the provider.
     case signInWithoutPassword
+    /// Mails with several posts. Servers then no longer claim single mails.
+    case mailBundles
 
     package var level: UInt32 {
         switch self {
         case .previousRelease: 12
-        case .eventsOfGroups, .newsForListeners, .keptGroups, .signInWithoutPassword: 13
+        case .eventsOfGroups, .newsForListeners, .keptGroups, .signInWithoutPassword, .mailBundles: 13
         }
     }
 }

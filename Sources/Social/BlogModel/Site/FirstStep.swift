@@ -1,6 +1,6 @@
 /// The first steps for the admin of a new site. Skipped steps are kept as `("first step", name)` in the settings.
 package enum FirstStep: String, CaseIterable, Sendable {
-    case name, rules, about, previews, group, link, event, look, access, announcement, security, mail, people, servers,
+    case name, rules, about, previews, mail, group, link, event, look, access, announcement, security, people, servers,
         backup
 
     package static let layout = RecordLayout<ChoiceColumn>(

@@ -22,7 +22,7 @@ package struct MailLinks: BlogService {
         "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(for: "stop mail", mailbox))"
     }
 
-    /// Stops the mails with news, and the daily mail.
+    /// Stops all mails with news.
     package func stop(for name: AccountName, code: String) async throws {
         guard var mailbox = try await mailbox(of: name, signing: "stop mail", as: code) else {
             throw BlogError(.invalid, "This link no longer works. Sign in, and stop the mails in your e-mail settings.")

@@ -15,6 +15,8 @@ package struct MailService: BlogService {
     package struct Overview: Sendable {
         /// The settings without the password; nil if mail is off.
         package var settings: MailSettings?
+        /// Nil while the mail server works.
+        package var pause: MailPause?
         package var waiting: [QueuedMail]
         /// The mails that were given up, newest first.
         package var failed: [QueuedMail]
@@ -27,6 +29,7 @@ package struct MailService: BlogService {
     let transport: MailTransport
     /// The time of the restore with which this server began, if any.
     let restored: WallTime?
+    package let waitingNews: WaitingNews
 
     package init(
         database: BlogDatabase, sessions: SessionService, notifications: NotificationService, posts: PostService,
@@ -39,25 +42,35 @@ package struct MailService: BlogService {
         self.posts = posts
         self.transport = transport
         self.restored = restored
+        waitingNews = WaitingNews(MailableNews(database: database, unread: notifications.unread))
     }
 
     package var addresses: MailboxService { MailboxService(database: database, sessions: sessions) }
-    package var missed: MissedMails { MissedMails(database: database, unread: notifications.unread, links: links) }
+
     package var links: MailLinks { MailLinks(database: database, posts: posts) }
     package var claims: MailboxClaims { MailboxClaims(database: database, sessions: sessions) }
     package var linkRequests: LinkRequests { LinkRequests(database: database, sessions: sessions) }
     private var queue: MailQueue { MailQueue(database: database) }
+    var news: MailableNews { MailableNews(database: database, unread: notifications.unread) }
+    var letters: NewsLetters {
+        NewsLetters(database: database, notifications: notifications, timelines: posts.timelines, links: links)
+    }
 
     package var isOn: Bool { index.read { $0.settings.sendsMail } }
 
     package func overview(_ consistency: Consistency = .local) async throws -> Overview {
         var settings = try await settings(consistency)
         settings?.server.password = ""
+        let pause = try await queue.pause(consistency)
+        var waiting = try await queue.waiting(consistency)
+        for place in waiting.indices { waiting[place].problem = waiting[place].problem ?? pause?.problem }
         return Overview(
-            settings: settings,
-            waiting: try await queue.waiting(consistency),
+            settings: settings, pause: pause, waiting: waiting,
             failed: try await queue.read(QueuedMail.failed(), consistency).reversed().compactMap { QueuedMail($0) })
     }
+
+    /// Nil while the mail server works.
+    package func pause() async throws -> MailPause? { isOn ? try await queue.pause() : nil }
 
     func settings(_ consistency: Consistency) async throws -> MailSettings? {
         guard let stored = try await queue.storedSettings(consistency) else { return nil }
@@ -65,7 +78,8 @@ package struct MailService: BlogService {
     }
 
     /// Turns mail on, or changes its settings. Mails that wait are tried again at once.
-    package func set(_ entered: MailSettings, by who: Administrator) async throws {
+    /// - Parameter checksLogin: whether to keep the former settings unless the mail server accepts the new ones.
+    package func set(_ entered: MailSettings, checksLogin: Bool = false, by who: Administrator) async throws {
         var new = entered
         new.sender = new.sender.trimmed
         new.server.authority = new.server.authority.split(whereSeparator: \.isNewline).joined(separator: "\n").trimmed
@@ -73,6 +87,9 @@ package struct MailService: BlogService {
         new.keepPassword(of: former)
         try new.check()
         _ = try await queue.siteAddress()
+        if checksLogin, let failure = await transport.check(new.server, try MailAddress(entered: new.sender)) {
+            throw BlogError(.invalid, "Nothing was saved. \(MailProblem(failure).phrase)")
+        }
         let written = Transaction.Step.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials)
         let marker = Transaction.Step.write(MailSettings.marker, to: BlogSpaces.settings)
         var steps = [written, marker, .auditEntry("mail", who.name, "", "on")]
@@ -123,7 +140,7 @@ package struct MailService: BlogService {
 
     private func replaceSettings(by who: Administrator, _ steps: [Transaction.Step]) async throws {
         let former: [Transaction.Step] = [
-            .remove(credential: MailSettings.template),
+            .remove(credential: MailSettings.template), .remove(credential: MailPause.template),
             .takeIfAny(space: BlogSpaces.settings, .init(exactly: MailSettings.marker)),
         ]
         try await database.commit(BlogTransaction(by: who, atLeast: .admin, former + steps))
@@ -164,10 +181,8 @@ package struct MailService: BlogService {
 
     /// Queues and sends mails until the task is cancelled. While mail is off, it reads only the index.
     package func run() async {
-        let letters = NewsLetters(
-            database: database, notifications: notifications, timelines: posts.timelines, links: links)
         let delivery = MailDelivery(database: database, transport: transport, letters: letters)
-        let collector = NewsCollector(database: database)
+        let collector = NewsCollector(news)
         while !isReady { guard await Task.pause(for: transport.interval) else { return } }
         await withDiscardingTaskGroup { group in
             group.addTask {
@@ -175,8 +190,13 @@ package struct MailService: BlogService {
                     if index.isServing { await collector.watch() }
                 } while await Task.pause(for: transport.interval)
             }
-            group.addTask { await sendNews(NewsSender(collector: collector, delivery: delivery)) }
-            await sendOtherMail(delivery)
+            group.addTask {
+                var sender = MailSender(collector: collector, delivery: delivery, scope: scope)
+                while await Task.pause(for: transport.interval) {
+                    if isReady { await log.attempt(to: "send mail") { try await sender.work() } }
+                }
+            }
+            await queueOtherMail()
         }
     }
 
@@ -193,34 +213,19 @@ package struct MailService: BlogService {
             ?? false
     }
 
-    private func sendNews(_ sender: NewsSender) async {
-        var (sender, isBusy) = (sender, false)
-        while await Task.pause(for: isBusy ? .zero : transport.interval), !Task.isCancelled {
-            isBusy = false
-            guard index.isServing, await maySend() else { continue }
-            isBusy = await log.attempt(to: "mail news") { try await sender.work() } ?? false
-        }
+    /// The admins of a closed site still get its problems and their password links.
+    @Sendable private func scope() async -> MailSender.Scope? {
+        guard isReady else { return nil }
+        guard await maySend() else { return .accountMail(since: index.read(\.lastRestore)) }
+        return index.isServing ? .all : .accountMail(since: .epoch)
     }
 
-    private func sendOtherMail(_ delivery: MailDelivery) async {
+    private func queueOtherMail() async {
         var reports = ReportMails(database: database)
-        var hasSent = false
-        var lastLook = ContinuousClock.now
-        while await Task.pause(for: hasSent ? .zero : transport.interval), !Task.isCancelled {
-            hasSent = false
+        while await Task.pause(for: transport.interval) {
             guard isReady else { continue }
-            // The admins of a closed site still get its problems and their password links.
-            let isOpen = await maySend()
-            let since = isOpen ? .epoch : index.read(\.lastRestore)
             await log.attempt(to: "mail password links") { try await linkRequests.answer() }
-            if isOpen { await log.attempt(to: "mail moderators") { try await reports.announce() } }
-            if isOpen, .now - lastLook > .seconds(300) {
-                lastLook = .now
-                await log.attempt(to: "mail missed mentions") {
-                    try await missed.announce(olderThan: clock.now - MissedMails.delay)
-                }
-            }
-            hasSent = await log.attempt(to: "send a mail") { try await delivery.sendNext(since: since) } ?? false
+            if await maySend() { await log.attempt(to: "mail moderators") { try await reports.announce() } }
         }
     }
 }

@@ -41,6 +41,9 @@ package struct MailboxService: BlogService {
         guard try await queue.storedSettings() != nil else { throw BlogError(.invalid, MailProblem.turnedOff.phrase) }
         var mailbox = Mailbox(of: user.name, address: try MailAddress(entered: address).text, language: language.code)
         var steps = [proof.step]
+        if let waiting = try await unconfirmed(of: user.name), waiting.isDead {
+            (mailbox.getsStaffMail, mailbox.getsMissedMail) = (waiting.getsStaffMail, waiting.getsMissedMail)
+        }
         if let former = try await confirmed(of: user.name) {
             mailbox.getsStaffMail = former.getsStaffMail
             mailbox.getsMissedMail = former.getsMissedMail

@@ -2,7 +2,7 @@ import BlogIndexing
 import BlogModel
 import BlogStore
 import Localization
-import RecordCoding
+
 import TupleSpace
 
 /// Tells moderators of new reports, at most once an hour. Reports that arrive within that hour are announced after it, if they are still open.
@@ -27,9 +27,7 @@ struct ReportMails: BlogService {
                 state.reportRules.handlesReports(about: $0.about, account) ? $0.id : nil
             }
         }
-        let marker = MailMarker.layout.template([.user: .name(account.name), .kind: .string("reports")])
-        let announced =
-            try await queue.read(marker, .local).first.flatMap { MailMarker.layout.row($0) }?[.newest].tupleID ?? .zero
+        let announced = try await queue.marker("reports", of: account.name)
         guard let newest = reports.max(), newest > announced,
             var steps = try await queue.steps(toUse: .hourly("reports"), of: account.name)
         else { return }
@@ -39,8 +37,7 @@ struct ReportMails: BlogService {
             paragraphs: [Phrase("Open reports: \(reports.count). You get at most one such mail an hour.")],
             path: "/moderation")
         steps += try await queue.steps(toSend: letter, to: mailbox)
-        let fields = MailMarker.fields(user: .name(account.name), kind: .string("reports"), newest: .id(newest))
-        steps += [.remove(credential: marker), .write(fields, to: BlogSpaces.credentials)]
+        steps += MailMarker.steps(toSet: "reports", of: account.name, to: newest)
         try await database.commitUnlessChanged(BlogTransaction(steps))
     }
 }

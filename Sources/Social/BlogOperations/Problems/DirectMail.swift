@@ -1,3 +1,4 @@
+import BlogActions
 import BlogModel
 import BlogStore
 import SMTP
@@ -60,14 +61,16 @@ struct DirectMail {
         guard let sender = MailAddress(contacts.settings.sender), let recipient = MailAddress(mailbox.address) else {
             return false
         }
-        let written = news.letter(to: mailbox).written(for: mailbox, at: contacts.site)
+        let head = Letterhead(site: contacts.site, sender: contacts.settings.sender)
+        let written = news.letter(to: mailbox).written(for: mailbox, head)
         let message = MailMessage(
-            from: sender, to: recipient, subject: written.subject, body: written.body, id: .random(in: 1..<1 << 63),
+            from: sender, named: head.name(of: service.site.current), to: recipient, subject: written.subject,
+            body: written.body, id: .random(in: 1..<1 << 63),
             seconds: now.seconds, unsubscribe: nil)
-        guard let failure = await service.mail.transport.send(contacts.settings.server, message, .seconds(15)) else {
-            return true
-        }
-        let problem = MailProblem(cause: failure.cause.rawValue, detail: failure.detail)
+        let connection = SMTPConnection(to: contacts.settings.server)
+        let failure = await service.mail.transport.send(connection, message, .seconds(15))
+        await connection.close()
+        guard let problem = failure.map(MailProblem.init) else { return true }
         service.log.record(problem.error, failingTo: "mail a problem to an admin, and will try again")
         return false
     }

@@ -31,7 +31,7 @@ package struct ProblemService: BlogService {
     /// Nil if this server cannot read them now.
     package func facts() async -> SiteFacts? {
         guard isServing else { return nil }
-        return await log.attempt(to: "check the backups and certificates") {
+        return await log.attempt(to: "check the backups, certificates and mail") {
             var facts = SiteFacts()
             facts.certificates = try await site.expiringCertificates().map {
                 .init(
@@ -39,6 +39,9 @@ package struct ProblemService: BlogService {
                     nextTry: $0.nextTry?.seconds)
             }
             facts.backups = try await backups.health(at: clock.now).facts
+            facts.mailPause = try await mail.pause().map {
+                .init(remedy: $0.problem.advice, reply: $0.problem.detailWithoutAddresses)
+            }
             return facts
         }
     }

@@ -4,7 +4,7 @@ import Localization
 import RecordCoding
 import TupleSpace
 
-/// The cluster's queue of mails. `MailDelivery` empties it.
+/// The cluster's queue of mails. `MailSender` empties it.
 package struct MailQueue: BlogService {
     package let database: BlogDatabase
 
@@ -99,13 +99,32 @@ package struct MailQueue: BlogService {
         return address
     }
 
+    package func letterhead(_ consistency: Consistency = .linearizable) async throws -> Letterhead {
+        let stored = try await read(MailSettings.template, consistency).first
+        return Letterhead(site: try await siteAddress(consistency), sender: stored.map(MailSettings.sender) ?? "")
+    }
+
+    /// Nil while the mail server works.
+    package func pause(_ consistency: Consistency = .local) async throws -> MailPause? {
+        guard let pause = try await read(MailPause.template, consistency).first.flatMap({ MailPause($0) }) else {
+            return nil
+        }
+        return try await storedSettings(consistency)?.id == pause.settings ? pause : nil
+    }
+
+    /// The id in a person's `MailMarker`.
+    package func marker(_ kind: String, of name: AccountName) async throws -> TupleID {
+        let found = try await read(MailMarker.layout.template([.user: .name(name), .kind: .string(kind)]), .local)
+        return found.first.flatMap { MailMarker.layout.row($0) }?[.newest].tupleID ?? .zero
+    }
+
     package func mail(_ letter: Letter, to mailbox: Mailbox) async throws -> QueuedMail {
-        let (written, seal) = (letter.written(for: mailbox, at: try await siteAddress()), try await database.mailSeal())
+        let (written, seal) = (letter.written(for: mailbox, try await letterhead()), try await database.mailSeal())
         var mail = QueuedMail(
             name: mailbox.name, address: mailbox.address, subject: written.subject,
             body: seal.close(written.body), time: clock.now)
         mail.placeholder = letter.placeholder
-        mail.stopLink = written.stopLink.map(seal.close)
+
         return mail
     }
 
@@ -123,7 +142,7 @@ package struct MailQueue: BlogService {
         log.record(problem.error, failingTo: "send a mail, and gave it up (see /admin/mail)")
         var failed = mail
         failed.address = ""
-        (failed.body, failed.stopLink, failed.news) = (nil, nil, nil)
+        (failed.body, failed.stopLink, failed.news, failed.bundle) = (nil, nil, nil, nil)
         failed.problem = problem
         let isFull = try await count(QueuedMail.failed()) >= BlogLimits.failedMails
         return (isFull ? [.remove(credential: QueuedMail.failed())] : []) + [

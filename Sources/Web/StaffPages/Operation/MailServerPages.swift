@@ -9,14 +9,17 @@ import WebPages
 
 /// The page where admins set the mail server, test it, and see the mails that were not sent.
 struct MailServerPages: PageArea {
+    /// Gmail allows about 500 mails a day. A member may get an event, a reminder, an owner's post and the daily mail.
+    private static let (usualDailyLimit, busyDayMails) = (500, 4)
+
     let parts: PageParts
 
     func addRoutes(to routes: inout Routes) {
         let path = AdminPage.mail.rawValue
         viewers.onPage(&routes, path, needs: .admin) { try await mailServerPage($1, $2, .none) }
         onMailServerForm(&routes, path) { admin, form, say in
-            try await mail.set(Self.mailSettings(form), by: admin)
-            return say("Saved. Now send a test mail.")
+            try await mail.set(Self.mailSettings(form), checksLogin: true, by: admin)
+            return say("Saved. The mail server has accepted the login. Now send a test mail.")
         }
         onMailServerForm(&routes, "\(path)/test") { admin, form, say in
             try await mail.sendTest(to: form["address"] ?? "", in: say, by: admin)
@@ -75,14 +78,26 @@ struct MailServerPages: PageArea {
             .init(
                 name: mail.name.text, subject: mail.subject, state: state,
                 time: Timestamp.readable(mail.time),
-                reason: mail.problem.map { say($0.phrase) })
+                reason: mail.problem.flatMap { $0 == overview.pause?.problem ? nil : say($0.phrase) })
         }
         let rows =
             overview.failed.map { row($0, say("Given up")) }
             + overview.waiting.prefix(BlogLimits.failedMails).map { row($0, say("In the queue")) }
+        let needed = site.counts(now: clock.now).accounts * Self.busyDayMails
+        let sizeWarning = say(
+            "On a busy day, this site may need to send about \(say.number(needed)) mails. A usual mailbox allows about \(say.number(Self.usualDailyLimit)), and the rest then waits for a day. Ask your provider for its limit, or use a service for sending mail."
+        )
+        let pause = overview.pause.map {
+            MailServerView.Pause(
+                reason: say($0.problem.phrase),
+                state: say(
+                    "Since \(Timestamp.readable($0.since)). Next attempt: \(Timestamp.readable($0.due)). Mails that wait: \(say.number(overview.waiting.count))."
+                ))
+        }
         let view = MailServerView(
             frame: await frames.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
-            tabs: adminTabs.tabs(.mail, viewer), problem: outcome.problem, isOn: overview.settings != nil,
+            tabs: adminTabs.tabs(.mail, viewer), problem: outcome.problem, isOn: overview.settings != nil, pause: pause,
+            sizeWarning: needed > Self.usualDailyLimit ? sizeWarning : nil,
             hasTexts: try await mail.texts() == .on, host: server.host,
             port: server.port == server.security.defaultPort ? "" : String(server.port),
             securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
@@ -101,10 +116,17 @@ struct MailServerView: FramedView {
         var reason: String?
     }
 
+    struct Pause: Encodable, Sendable {
+        var reason: String
+        var state: String
+    }
+
     var frame: Frame
     var tabs: [PageTab]
     var problem: String?
     var isOn: Bool
+    var pause: Pause?
+    var sizeWarning: String?
     var hasTexts: Bool
     var host: String
     var port: String

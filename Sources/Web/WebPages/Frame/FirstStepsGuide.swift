@@ -20,6 +20,8 @@ package struct FirstStepsGuide: PagePart {
     /// The guide for the frame of a page. The page works without it.
     package func view(at path: String, _ viewer: Viewer) async -> GuideView? {
         guard let last = Self.guidedPages[path], let user = viewer.user, user.role == .admin else { return nil }
+        // The way on would invite people to leave this step out.
+        if last == .mail, !mail.isOn { return nil }
         var guide =
             await log.attempt(to: "read the first steps") {
                 try await view(after: last, user, viewer.say)
@@ -102,7 +104,7 @@ package struct GuideView: Encodable, Sendable {
 
         init(_ step: FirstStep, servers: Int, group: GroupID?, _ say: Language) {
             id = step.rawValue
-            isEssential = [.name, .group, .link, .event, .people].contains(step)
+            isEssential = [.name, .mail, .group, .link, .event, .people].contains(step)
             switch step {
             case .name:
                 title = say("Name this place")
@@ -145,9 +147,11 @@ package struct GuideView: Encodable, Sendable {
                 url = SettingsPage.security.rawValue
                 text = say("With a second factor, a stolen password is not enough to take over the site.")
             case .mail:
-                title = say("Connect a mail server")
+                title = say("Connect a mailbox")
                 url = AdminPage.mail.rawValue
-                text = say("Then people can reset their own passwords. The site also works without one.")
+                text = say(
+                    "Mail brings cancellations to members who do not visit. Do this before you invite them, or sign-up asks for no address."
+                )
             case .people:
                 title = say("Invite people")
                 url = "/admin/invitations"

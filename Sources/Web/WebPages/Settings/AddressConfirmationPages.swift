@@ -48,7 +48,7 @@ struct AddressConfirmationPages: PageArea {
         var code = FormPage.Field.mailedCode(say)
         code.hint = say("Or open the mail’s link in this browser.")
         let getsMail = (try? await mail.addresses.confirmed(of: user.name))?.signsIn == false
-        return WaitingAddressView(address: mailbox.address, getsMail: getsMail, code: code)
+        return WaitingAddressView(address: mailbox.address, isDead: mailbox.isDead, getsMail: getsMail, code: code)
     }
 
     private static func done(_ say: Language) -> FlashMessage {
@@ -134,6 +134,7 @@ struct AddressConfirmationPages: PageArea {
 /// The view for `waitingaddress.mustache`.
 struct WaitingAddressView: Encodable, Sendable {
     var address: String
+    var isDead: Bool
     /// Whether its link was used in another browser.
     var getsMail: Bool
     var code: FormPage.Field

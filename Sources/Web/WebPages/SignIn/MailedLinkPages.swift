@@ -135,6 +135,9 @@ struct MailedLinkPages: PageArea {
             page.paragraphs += linking + [say("Type the code here. The mail’s link does not link them.")]
         }
         page.links = [.init(text: say("Send again"), url: WayBack.link(Self.path, backTo: back))]
+        if (try? await mail.pause()) != nil {
+            page.problem = say("The mail server takes no mail at the moment, so yours may come late.")
+        }
         page.frame.path = "\(Self.path)?sent=yes&back=\(PercentCoding.encode(back))"
         return page
     }

@@ -61,12 +61,29 @@ struct ThreadPages: PageArea {
             earlier: earlier.map { html($0, .list) },
             earlierLabel: earlier.isEmpty ? nil : say("\(earlier.count) earlier posts"),
             parent: thread.above.last.map { html($0, .parent) }, post: html(status, .own),
+            waitingMails: await waitingMails(about: status, viewer),
             form: await postForms.replyForm(to: status, back: back, viewer),
             signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
             earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
             stream: LiveList.conversation(id).address(from: thread.newest),
             renewedURL: "\(path)?\(part)since=\(since ?? thread.newest)", comingURL: isComplete ? nil : path)
         return .page(page, template: "thread")
+    }
+
+    /// The page works without this line.
+    private func waitingMails(about status: Status, _ viewer: Viewer) async -> String? {
+        guard let user = viewer.user, mail.isOn,
+            let count = await log.attempt(
+                to: "count waiting mails", { try await mail.waitingNews.count(about: status, for: user) }) ?? nil
+        else { return nil }
+        let (say, details) = (viewer.say, status.original.post.details)
+        let line = say("Mails that still wait: \(say.number(count.people)).")
+        if count.isPaused {
+            return line + " "
+                + say("The mail server takes none at the moment. If this is urgent, tell people in another way.")
+        }
+        return details.event != nil || details.news != nil
+            ? line : line + " " + say("Each member gets at most one such mail an hour.")
     }
 
     private static func linkToMoreReplies(_ status: Status, _ say: Language) -> HTML {

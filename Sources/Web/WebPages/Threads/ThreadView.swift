@@ -13,6 +13,8 @@ struct ThreadView: FramedView {
     var earlierLabel: String?
     var parent: HTML?
     var post: HTML
+    /// For the author and the owners.
+    var waitingMails: String?
     var form: PostFormView?
     /// The address for signing in to reply, or nil if the viewer is signed in or there are no accounts.
     var signIn: String?

@@ -51,7 +51,7 @@ class Member:
 
 def tell(site: Site, word: str, *names: str) -> None:
     """Sends news to both members, and waits until the named ones have it by mail and by push."""
-    site.announce(f"News of {word}")
+    site.add_event(f"News of {word}")
     site.admin.api("POST", "/api/v1/statuses", status=f"@ann @bob {word}")
     for name in names:
         site.next_mail(f"{name}@team.example", f"News of {word}")

@@ -19,7 +19,8 @@ struct CredentialTests {
         "is shown to anybody who asks": ["acme-challenges", "granted"],
         "belongs to an operator": ["data"],
         "belongs to no account": [
-            "sign-up", "sign-up mailbox", "password request", "restored factors", "news mail start", "provider",
+            "sign-up", "sign-up mailbox", "password request", "restored factors", "news mail start", "mail pause",
+            "provider",
         ],
         "counts or remembers, and lets nobody in": [
             "code attempt", "used ticket", "mail marker", "mail quota", "mailed news",

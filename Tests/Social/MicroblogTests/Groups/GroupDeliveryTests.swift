@@ -153,7 +153,7 @@ struct GroupDeliveryTests {
         try await withClub { club in
             let service = club.blog.notifications
             func missed() async throws -> [TupleID] {
-                try await service.unread.all(of: .member("bob"), only: .init(for: .dailyMail)).compactMap(\.post)
+                try await service.unread.all(of: .member("bob"), only: .init(for: .mail)).compactMap(\.post)
             }
             let (first, second) = (try await club.post(as: club.carol), try await club.post(as: club.carol))
             await service.unread.readAll(upTo: NotificationID(second), as: club.bob)

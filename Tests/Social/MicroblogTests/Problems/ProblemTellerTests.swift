@@ -24,11 +24,11 @@ struct ProblemTellerTests {
         func configure(_ settings: inout Microblog.Settings) {
             settings.directory = directory
             settings.mail.interval = .milliseconds(20)
-            settings.mail.send = { [self] server, message, _ in
+            settings.mail.send = { [self] connection, message, _ in
                 let address = message.text.firstMatch(of: #/To: <(\S+)>/#)?.1 ?? ""
                 let subject =
                     message.text.firstMatch(of: #/Subject: ([^\r\n]+)/#.matchingSemantics(.unicodeScalar))?.1 ?? ""
-                subjects.withLock { $0.append("\(subject)|\(address)|\(server.password)") }
+                subjects.withLock { $0.append("\(subject)|\(address)|\(connection.server.password)") }
                 return nil
             }
         }
@@ -60,7 +60,7 @@ struct ProblemTellerTests {
             return subjects.withLock { $0 }
         }
 
-        static func mail(_ title: String) -> String { "blog.example: \(title)|alice@example.org|postman" }
+        static func mail(_ title: String) -> String { "\(title)|alice@example.org|postman" }
     }
 
     private struct Server {

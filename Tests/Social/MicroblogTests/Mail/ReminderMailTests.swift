@@ -14,13 +14,11 @@ struct ReminderMailTests {
         try await TestRehearsal.use { rehearsal in
             let (blog, due) = (rehearsal.blog, rehearsal.start - .days(1))
             try await rehearsal.answer(.coming, as: rehearsal.bob)
-            let letters = NewsLetters(
-                database: blog.database, notifications: blog.notifications, timelines: blog.timelines,
-                links: blog.mail.links)
+            let letters = blog.mail.letters
             let id = blog.index.read { $0.events.reminderID(at: due, of: rehearsal.id) }
-            #expect(try letters.notification(id, of: "bob") == nil)
+            #expect(try letters.item(id, of: "bob").isEmpty)
             rehearsal.time.milliseconds.withLock { $0 = (due + .seconds(2)).milliseconds }
-            #expect(try letters.notification(id, of: "bob")?.kind == .eventReminder)
+            #expect(try letters.item(id, of: "bob").first?.notification.kind == .eventReminder)
         }
     }
 }

@@ -1,0 +1,128 @@
+import BlogModel
+import BlogStore
+import BlogText
+import Localization
+import TupleSpace
+import WebBasics
+
+/// One notification in the words of a mail.
+struct NewsEntry {
+    private static let headlineLength = 70
+
+    /// The entries of one section share a link.
+    var section: String
+    var sectionPath: String?
+    /// The group's title; empty for all members, and outside of groups.
+    var group = ""
+    /// The news in one line.
+    var headline: String
+    var lines: [String]
+    /// The author of an event or a message.
+    var author = ""
+    var path: String
+    /// The page where the recipient answers an event.
+    var answerPath: String?
+
+    /// An entry that tells only its kind, or has no author.
+    init(_ headline: String, _ text: String, path: String) {
+        (section, self.headline, lines, self.path) = (headline, headline, Letterhead.lines(of: text), path)
+    }
+
+    /// A post that is no event.
+    init(post status: Status, isMention: Bool, _ say: Language) {
+        let (id, account, post) = status.original
+        let text = Self.words(of: post, say)
+        let line = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        let (start, name) = (line.clipped(to: Self.headlineLength), "@\(account.name)")
+        let beginning = start == line ? line : start.trimmed + "…"
+        self.init(beginning, "\(Self.label(of: account)): \(text)", path: "/posts/\(id)")
+        group = Self.title(of: post)
+        section = post.group.map { "group \($0.id.text)" } ?? name
+        if !isMention { sectionPath = post.group.map { "/groups/" + PercentCoding.encode($0.id.text) } }
+        if isMention {
+            let kind = post.visibility == .direct ? say("Message from \(name)") : say("\(name) mentions you")
+            (section, headline) = ("\(section) \(kind)", "\(kind): \(beginning)")
+            if post.visibility == .direct { author = kind }
+        }
+    }
+
+    /// An event, its reminder, or its news.
+    /// - Parameter plan: the event as it is now; nil for a cancellation.
+    init(
+        event status: Status, _ plan: EventPlan?, _ news: EventNews?, isReminder: Bool, isAnswered: Bool,
+        _ say: Language
+    ) {
+        let (id, account, post) = status.original
+        // A content warning replaces the text and the place.
+        let isHidden = !post.details.warning.isEmpty
+        let place = plan.flatMap { isHidden || $0.occasion.place.isEmpty ? nil : "📍 \($0.occasion.place)" }
+        let times = plan.map { "📅 \(Self.times(of: $0.occasion, say)) (\($0.occasion.zone))" }
+        var (headline, lines) = ("", [String?]())
+        if let news {
+            headline = news.headline(say)
+            let before = news.former.flatMap { former -> String? in
+                guard let now = plan?.occasion, !former.hasTimeAndPlace(of: now) else { return nil }
+                let place = isHidden || former.place == now.place || former.place.isEmpty ? "" : ", \(former.place)"
+                return say("Before: \(Self.times(of: former, say) + place)")
+            }
+            lines = [headline, before, times, place, news.change.asksAgain ? say("Please answer again.") : nil]
+        } else {
+            let (title, words) = (post.details.eventTitle(in: post.shownText), Self.words(of: post, say))
+            let rest = (words.prefix { !$0.isNewline } == title ? String(words.dropFirst(title.count)) : words).trimmed
+            let dated = [title, plan?.start.words(say) ?? ""].filter { !$0.isEmpty }.joined(separator: ", ")
+            headline = isReminder ? say("Reminder: \(dated)") : dated
+            lines = [
+                isReminder ? say("Reminder: \(title)") : title, times, place,
+                isReminder && !isAnswered ? say("You have not answered yet.") : nil, rest.isEmpty ? nil : "\n" + rest,
+            ]
+        }
+        self.init(headline, lines.compactMap { $0 }.joined(separator: "\n"), path: "/posts/\(id)")
+        (section, group, author) = ("event \(id)", Self.title(of: post), Self.label(of: account))
+    }
+
+    /// A subject that tells nothing of the post.
+    static func subject(isCancellation: Bool) -> Phrase {
+        isCancellation ? Phrase("An event was cancelled") : Phrase("There is news for you")
+    }
+
+    static func subject(of change: EventNews.Change) -> Phrase {
+        switch change {
+        case .cancelled: subject(isCancellation: true)
+        case .moved, .postponed: Phrase("An event was moved")
+        case .reinstated, .rescheduled: Phrase("An event is no longer cancelled")
+        }
+    }
+
+    private static func title(of post: PostContent) -> String {
+        post.group.flatMap { $0.id == .everybody ? nil : $0.title } ?? ""
+    }
+
+    /// Anybody can choose any display name, so the handle is always there.
+    private static func label(of account: Account) -> String {
+        let name = (account.displayName ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        return name.isEmpty ? "@\(account.name)" : "\(name) (@\(account.name))"
+    }
+
+    private static func times(of occasion: Occasion, _ say: Language) -> String {
+        let end = occasion.end.map { $0.local.dayNumber == occasion.start.local.dayNumber ? $0.clock : $0.words(say) }
+        return [occasion.start.words(say), end].compactMap { $0 }.joined(separator: " – ")
+    }
+
+    /// Markdown stays as it was typed, because its links would lose their addresses.
+    private static func words(of post: PostContent, _ say: Language) -> String {
+        let details = post.details
+        guard details.warning.isEmpty else { return say("Content warning: \(post.shownWarning)") }
+        let text = details.poll == nil ? post.shownText : details.message(post.shownText)
+        let files = details.attachments.map { file in
+            let kind =
+                switch file.kind {
+                case .image: "🖼 " + say("Photo")
+                case .video, .gifv: "🎞 " + say("Video")
+                case .audio: "🔊 " + say("Audio")
+                case .pdf, .unknown: file.label?.line ?? "\(FileLabel.sign) " + say("File")
+                }
+            return file.description.isEmpty ? kind : "\(kind): \(file.description.clipped(to: 200))"
+        }
+        return ([text].filter { !$0.isEmpty } + files).joined(separator: "\n")
+    }
+}
