@@ -63,6 +63,7 @@ def server_jobs() -> list[Job]:
     commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {full_plan.FRAMING_SEEDS} --seeds 30000"
     commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
     commands["club/seeds"] = f"Tests/Club/run {PROGRAM} --start 2 --seeds 5"
+    commands["club/provider"] = f"Tests/Club/run {PROGRAM} --part provider"
     commands["timeline/seeds"] = f"Tests/Timeline/run {PROGRAM} --start 2 --seeds 5"
     commands["sign-in/browser"] = f"Tests/SignIn/run {PROGRAM} --part browser"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]

@@ -7,15 +7,19 @@ from random import Random
 
 from servers import Failed, wait_until
 from servers.clock import Clock
+from servers.mail_server import Block
 
 from .inboxes import Inboxes, names_day, stop_link
-from .model import ADMIN, DAY, HOUR, OWNER, Answer, Channel, Event, Hearing, Kind, Member, Model, Post
-from .site import Site, form_time, links
+from .model import ADMIN, CHOIR, DAY, HOUR, OWNER, Answer, Channel, Event, Hearing, Kind, Member, Message, Model, Post
+from .site import Site, form_time, links, reader
 
 BUTTONS = {Answer.COMING: "Coming", Answer.MAYBE: "Maybe", Answer.NOT_COMING: "Not coming"}
 EVENING = 19 * HOUR
+WITHOUT_MAIL = set(Channel) - {Channel.MAIL}
 # A seed that has failed need not be safe from false alarms any more.
 PATIENCE_AFTER_LOSS = 20
+# The provider's limits for a day. One login for each mail would exceed them.
+LOGINS, MAILS = 40, 500
 
 
 class Driver:
@@ -23,7 +27,7 @@ class Driver:
         self.site, self.clock, self.model, self.random, self.patience = site, clock, model, random, patience
         self.members = list(model.members.values())
         site.admit([Member(OWNER), *self.members])
-        self.inboxes = Inboxes(site, model.members)
+        self.inboxes = Inboxes(site, model)
         self.words = (f"zq{number}qz" for number in count(1))
         self.events: list[Event] = []
         self.files: list[tuple[Post, str, bytes]] = []  # with the address and the content
@@ -99,16 +103,28 @@ class Driver:
     # Time
 
     def pass_time(self, until: int) -> None:
-        """Stops at each reminder, because servers do not push one that is long overdue."""
-        for time in sorted({event.reminder for event in self.events if self.clock.now() < event.reminder < until}):
-            self.clock.move(time + 1 - self.clock.now())
+        """Stops at each hourly or daily mail. Also stops at each reminder, because servers do not push one that is long overdue."""
+        reminders = {event.reminder for event in self.events if self.clock.now() < event.reminder}
+        self.site.await_empty_queue(self.patience)
+        while (time := min([*reminders, self.model.next_bundle() or until])) < until:
+            self.clock.move(max(0, time + 1 - self.clock.now()))
+            now = self.clock.now()
+            self.await_next_dates(now)
             for event in self.events:
-                if event.reminder == time:
+                if event.reminder in reminders and event.reminder <= now:
                     self.note(f"it is a day before {event.word}")
                     self.model.tell(Kind.REMINDER, event)
+            if time not in reminders:
+                self.note("hourly or daily mails are due")
+            reminders = {time for time in reminders if time > now}
+            self.model.send_bundles(now)
             self.settle()
-        self.clock.move(until - self.clock.now())
-        for event in [event for event in self.events if event.is_weekly and event.end < until]:
+            self.site.await_empty_queue(self.patience)
+        self.clock.move(max(0, until - self.clock.now()))
+        self.await_next_dates(until)
+
+    def await_next_dates(self, now: int) -> None:
+        for event in [event for event in self.events if event.is_weekly and event.end < now]:
             self.await_next_date(event)
 
     def await_next_date(self, former: Event) -> None:
@@ -138,6 +154,15 @@ class Driver:
             if member.groups[group] != "all":
                 self.site.people[member.name].api("POST", f"{self.site.path(group)}/notify", notify=member.groups[group])
 
+    def await_welcome(self) -> None:
+        """The first daily mail says that members were added to a group. The model knows no such news, so it must be out of the way."""
+        names = {member.name for member in self.members if member.gets_mail}
+
+        def readers() -> set[str]:
+            return {reader(mail) for mail in self.site.mail.accepted[self.inboxes.first_mail :] if CHOIR in mail.text}
+
+        wait_until(lambda: readers() == names, "a mail tells the members of their group", self.patience)
+
     def dissolve(self, group: str) -> None:
         self.note(f"{ADMIN} deletes {group}")
         self.site.admin.api("DELETE", self.site.path(group))
@@ -153,18 +178,22 @@ class Driver:
         self.site.admin.api("DELETE", f"{self.site.path(group)}/members?name={name}")
         del self.model.members[name].groups[group]
 
-    def post(self, author: str, group: str) -> Post:
-        post = Post(next(self.words), author, group)
-        self.note(f"{author} posts {post.word} to {group}")
+    def post(self, author: str, to: str) -> Post:
+        """To a group, or privately to a member."""
+        post = (Message if to in self.model.members else Post)(next(self.words), author, to)
+        self.note(f"{author} posts {post.word} to {to}")
+        # Otherwise the post could count as unread since last night.
+        self.site.await_clock(self.clock)
+        self.model.tell(Kind.POST, post, self.clock.now())
         self.site.post(post)
-        self.model.tell(Kind.POST, post)
         return post
 
     def share_minutes(self, author: str, group: str) -> None:
         post, pdf = Post(next(self.words), author, group), b"%PDF-1.7\r\n" + self.random.randbytes(100_000) + b"\r\n%%EOF\r\n"
         self.note(f"{author} posts {post.word} with a PDF to {group}")
+        self.site.await_clock(self.clock)
+        self.model.tell(Kind.POST, post, self.clock.now())
         self.files.append((post, self.site.attach(post, pdf), pdf))
-        self.model.tell(Kind.POST, post)
         self.check_files()
 
     def invite(self, author: str, group: str, days: int, is_weekly: bool = False) -> Event:
@@ -247,6 +276,13 @@ class Driver:
             self.fault(f"WRONG: the link for answering signs {hearing.name} in")
         return True
 
+    def read(self, name: str, posts: list[Post]) -> None:
+        """The mails of these posts are certainly not due yet, so they must never come."""
+        self.note(f"{name} reads the notifications and {CHOIR}")
+        self.site.read_all(name, CHOIR)
+        self.model.read(name)
+        self.model.withdraw(name, posts)
+
     def unsubscribe(self, name: str) -> None:
         self.note(f"{name} unsubscribes")
         self.model.members[name].gets_mail = False
@@ -265,13 +301,28 @@ class Driver:
         self.settle()
         self.site.revive()
 
+    # The provider
+
     def await_refusal(self) -> None:
-        """Waits until a mail has met the busy mail server."""
         try:
             wait_until(lambda: self.site.mail.refusals, "a server tries to send a mail", self.patience)
         except Failed as problem:
             self.fault(f"LOST: {problem}")
 
-    def limit_mail(self) -> None:
-        self.note("the mail server begins to refuse mails")
-        self.site.mail.is_busy, self.site.mail.refusals = True, 0
+    def limit_mail(self, logins: int = LOGINS, mails: int = MAILS, block: Block | None = None) -> None:
+        """Without arguments, the provider has the limits of a new day."""
+        if (logins, mails, block) != (LOGINS, MAILS, None):
+            self.note(f"the provider answers {block.reply}" if block else f"the provider allows {logins} logins and {mails} mails")
+            self.site.mail.hang_up()
+        mail = self.site.mail
+        mail.refusals, mail.logins_left, mail.mails_left, mail.block = 0, logins, mails, block
+
+    def outlast_refusals(self) -> None:
+        """The provider refuses mails for an hour. The site then needs up to 15 minutes to notice the end."""
+        self.settle(WITHOUT_MAIL)
+        self.await_refusal()
+        self.clock.move(HOUR)
+        self.note("the provider works again")
+        self.limit_mail()
+        self.settle(hurry=30)
+        self.model.postpone_bundles(self.clock.now())

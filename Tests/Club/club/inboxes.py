@@ -1,13 +1,14 @@
 """Collects what the members have heard, on every channel."""
 
 import re
+from collections import defaultdict
 from datetime import UTC, datetime
 
 from servers import Failed
 from servers.mail_server import Mail
 
-from .model import Channel, Event, Hearing, Kind, Member
-from .site import Site, links, reader
+from .model import DAY, Channel, Event, Hearing, Kind, Member, Model
+from .site import Site, links, reader, written
 
 WORD = re.compile(r"zq\d+qz")
 # The first match counts. News in the wrong language looks like a second copy of the post.
@@ -29,7 +30,9 @@ HEADLINES = {
     },
 }
 # More than the notifications between two looks.
-LISTED = 8
+LISTED = 16
+# Seconds by which the servers' clocks may differ from the test's.
+TOLERANCE = 30
 
 
 def stop_link(mail: Mail) -> str:
@@ -45,8 +48,8 @@ def names_day(text: str, event: Event) -> bool:
 
 
 class Inboxes:
-    def __init__(self, site: Site, members: dict[str, Member]) -> None:
-        self.site, self.members = site, members
+    def __init__(self, site: Site, model: Model) -> None:
+        self.site, self.members, self.bundled = site, model.members, model.bundled
         self.heard: set[Hearing] = set()
         self.mails: dict[Hearing, Mail] = {}  # in the order of arrival
         # The words of vanished events, by their times. A notice has no title.
@@ -55,8 +58,11 @@ class Inboxes:
         self.series: dict[str, list[Event]] = {}
         # The words of events with quick changes. The first and the last of these each have a mail.
         self.repeated: set[str] = set()
+        # Each member's latest hourly and daily mail.
+        self.bundles: dict[tuple[str, str], Mail] = {}
         self.faults: list[str] = []
-        self.read_mails, self.read_pushes = len(site.mail.accepted), 0
+        self.first_mail = len(site.mail.accepted)
+        self.read_mails, self.read_pushes = self.first_mail, 0
 
     def dated(self, word: str, source: str) -> str:
         """Tells the dates of a series apart. The latest day counts, because a post also shows when it was written."""
@@ -89,7 +95,10 @@ class Inboxes:
                 self.heard |= self.hearings(member, Channel.PUSH, f"{message['title']} {message['body']}")
 
     def read_mail(self, mail: Mail) -> None:
-        for hearing in self.hearings(self.members[reader(mail)], Channel.MAIL, f"{mail.message['Subject']} {mail.text}"):
+        hearings = self.hearings(self.members[reader(mail)], Channel.MAIL, f"{mail.message['Subject']} {mail.text}")
+        if words := sorted(hearing.word for hearing in hearings if hearing.word in self.bundled):
+            self.check_bundle(mail, words)
+        for hearing in hearings:
             self.heard.add(hearing)
             # A server that dies may repeat a mail, but mail programs hide a copy with the same id.
             is_second = self.mails.setdefault(hearing, mail).message["Message-ID"] != mail.message["Message-ID"]
@@ -97,6 +106,24 @@ class Inboxes:
                 self.faults.append(f"TWICE: {hearing.name} has two mails with {hearing.kind} {hearing.word}")
             if not stop_link(mail):
                 self.faults.append(f"WRONG: {hearing.name} cannot unsubscribe from {hearing.kind} {hearing.word} with one click")
+
+    def check_bundle(self, mail: Mail, words: list[str]) -> None:
+        """The model allows a text from its start on, so only this finds a mail that comes too soon."""
+        posts, name = [self.bundled[word] for word in words], reader(mail)
+        if (early := min(time + rule.delay for rule, time in posts) - written(mail)) > TOLERANCE:
+            self.faults.append(f"EARLY: {name} has the mail with {words} {early} s too soon")
+        rule = min((rule for rule, _ in posts), key=lambda rule: rule.period)
+        former, self.bundles[name, rule.name] = self.bundles.get((name, rule.name), mail), mail
+        gap = abs(written(mail) - written(former))
+        if former.message["Message-ID"] != mail.message["Message-ID"] and gap < rule.period - TOLERANCE:
+            self.faults.append(f"FLOOD: {name} has the {rule.name} mail with {words} only {gap} s after the last")
+
+    def busiest_day(self) -> tuple[int, int]:
+        """The most mails on one day, and the number of their readers."""
+        days: dict[int, dict[str, str]] = defaultdict(dict)
+        for mail in self.site.mail.accepted[self.first_mail :]:
+            days[written(mail) // DAY][mail.message["Message-ID"]] = reader(mail)
+        return max(((len(day), len(set(day.values()))) for day in days.values()), default=(0, 0))
 
     def scan(self, mail: Mail) -> None:
         """Opens every link, as a mail scanner does."""

@@ -1,4 +1,4 @@
-"""Plays each seed's month on a new site, or measures one cancellation."""
+"""Plays each seed's month on a new site, or measures one cancellation, or mail through a provider that refuses."""
 
 import argparse
 import tempfile
@@ -7,7 +7,7 @@ from random import Random
 from servers import BROKEN, PATIENCE, Failed, Program, finish, tail
 from servers.clock import Clock
 
-from . import cancellation, month
+from . import cancellation, month, provider
 from .driver import Driver
 from .model import Model
 from .site import new_site
@@ -20,6 +20,7 @@ def play(options: argparse.Namespace, seed: int) -> tuple[int, int]:
     with tempfile.TemporaryDirectory() as folder:
         program, random = Program(options.program, folder), Random(seed)
         clock, model = Clock(program), Model(month.draw_members(random))
+        with_mail = sum(member.gets_mail for member in model.members.values())
         with new_site(program) as site:
             club = Driver(site, clock, model, random, options.patience)
             try:
@@ -28,8 +29,10 @@ def play(options: argparse.Namespace, seed: int) -> tuple[int, int]:
                     process.require_alive()
             except (Failed, *BROKEN) as error:
                 club.fault(f"STOPPED: {error}; server {site.server.name} said: {tail(site.server.log)}")
+    mails, readers = club.inboxes.busiest_day()
+    busiest = f"the busiest day had {mails} mails to {readers} of {with_mail} members with mail"
     steps = club.log if club.faults or options.verbose else []
-    print(f"{'FAILED' if club.faults else 'passed'}: seed {seed}", *steps, sep="\n    ", flush=True)
+    print(f"{'FAILED' if club.faults else 'passed'}: seed {seed}; {busiest}", *steps, sep="\n    ", flush=True)
     if club.faults:
         print(f"repeat: Tests/Club/run {options.program} --start {seed}")
     return len(model.required - club.reported & club.inboxes.heard), club.faults
@@ -37,8 +40,11 @@ def play(options: argparse.Namespace, seed: int) -> tuple[int, int]:
 
 def measure(options: argparse.Namespace) -> tuple[int, int]:
     with tempfile.TemporaryDirectory() as folder:
-        result = cancellation.measure(Program(options.program, folder), MEMBERS, options.patience)
-    rows = cancellation.figures(result, CANCELLATION_SECONDS)
+        program = Program(options.program, folder)
+        if options.part == "provider":
+            rows = provider.measure(program, MEMBERS, options.patience)
+        else:
+            rows = cancellation.figures(cancellation.measure(program, MEMBERS, options.patience), CANCELLATION_SECONDS)
     for what, measured, required, is_met in rows:
         print(f"{'passed' if is_met else 'FAILED'}: {what}: {measured}; required: {required}")
     passed = sum(is_met for *_, is_met in rows)
@@ -50,11 +56,11 @@ def main() -> None:
     parser.add_argument("program")
     parser.add_argument("--start", type=int, default=1, help="the first seed")
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
-    parser.add_argument("--part", choices=("month", "cancellation"), default="month")
+    parser.add_argument("--part", choices=("month", "cancellation", "provider"), default="month")
     parser.add_argument("--patience", type=float, default=PATIENCE, help="the seconds after which news counts as lost")
     parser.add_argument("--verbose", action="store_true", help="also print the steps of a month that passes")
     options = parser.parse_args()
-    if options.part == "cancellation":
+    if options.part != "month":
         finish(*measure(options))
     results = [play(options, seed) for seed in range(options.start, options.start + options.seeds)]
     finish(sum(passed for passed, _ in results), sum(failed for _, failed in results))

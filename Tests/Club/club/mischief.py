@@ -55,7 +55,7 @@ def flood(club: Driver, event: Event) -> None:
     club.note(f"{event.author} changes the place of {event.word} {CHANGES} times")
     club.inboxes.repeated.add(event.word)
     # Otherwise the night could pass between two of the changes.
-    wait_until(lambda: club.site.now() > club.clock.now() - 5, "the server's clock has followed")
+    club.site.await_clock(club.clock)
     for number in range(1, CHANGES + 1):
         club.site.change(event, "edit", place=f"Room {number}")
     club.model.tell(Kind.MOVED, event)

@@ -1,5 +1,6 @@
 """Three servers with a mail server and a push service, and what people do there."""
 
+import json
 import re
 import time
 from collections.abc import Iterator, Sequence
@@ -9,12 +10,13 @@ from typing import Any
 
 from servers import Cluster, Failed, Program, Server, mail_server, wait_until
 from servers.browser import Browser
+from servers.clock import Clock
 from servers.mail_server import Mail, MailServer
 from servers.page import Page
 from servers.person import PASSWORD, Person
 from servers.push_service import PushService
 
-from .model import ADMIN, ALL_MEMBERS, HOUR, Answer, Event, Member, Post
+from .model import ADMIN, ALL_MEMBERS, HOUR, Answer, Event, Member, Message, Post
 
 GROUPS, CONFIRMATION = "/api/starling/groups", "/account/email/confirm"
 AT_ONCE = 100
@@ -22,6 +24,11 @@ AT_ONCE = 100
 
 def reader(mail: Mail) -> str:
     return mail.recipient.partition("@")[0]
+
+
+def written(mail: Mail) -> int:
+    """By the site's clock, in seconds since 1970."""
+    return int(mail.message["Date"].datetime.timestamp())
 
 
 def links(mail: Mail, part: str = "") -> list[str]:
@@ -82,6 +89,16 @@ class Site:
         self.admin.api("DELETE", f"/api/v2/filters/{made['id']}")
         return datetime.fromisoformat(made["expires_at"]).timestamp() - HOUR
 
+    def await_clock(self, clock: Clock) -> None:
+        wait_until(lambda: self.now() > clock.now() - 5, "the server's clock has followed")
+
+    def waiting_mails(self) -> Any:
+        return json.loads(self.cluster.operate("admin", "mail", "status", "--json"))["waiting"]
+
+    def await_empty_queue(self, patience: float) -> None:
+        """A member's hour counts from the moment when a mail was handed over, so the clock must not jump just before that."""
+        wait_until(lambda: not self.waiting_mails(), "no mail waits", patience, 0.2)
+
     def kill(self, server: Server) -> None:
         server.kill()
         self.use(self.leader())
@@ -135,6 +152,12 @@ class Site:
         account = self.people[other].api("GET", "/api/v1/accounts/verify_credentials")
         self.people[name].api("POST", f"/api/v1/accounts/{account['id']}/mute")
 
+    def read_all(self, name: str, group: str) -> None:
+        """The page *Notifications* lacks the ordinary posts of groups."""
+        self.catch_up()
+        for path in ("/notifications", f"/groups/{self.groups[group]['id']}"):
+            self.people[name].open(path)
+
     # Groups and posts
 
     def path(self, group: str) -> str:
@@ -147,7 +170,9 @@ class Site:
 
     def post(self, post: Post) -> None:
         author, text = self.people[post.author], f"Please bring the score {post.word}"
-        if post.group == ALL_MEMBERS:
+        if isinstance(post, Message):
+            author.api("POST", "/api/v1/statuses", status=f"@{post.group} {text}", visibility="direct")
+        elif post.group == ALL_MEMBERS:
             author.fill_in("/admin/announcements", "/admin/announcements", message=text)
         else:
             author.api("POST", "/api/v1/statuses", status=f"{text} {self.groups[post.group]['name']}")
