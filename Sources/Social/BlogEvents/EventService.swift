@@ -22,6 +22,15 @@ package struct ShownEvent: Sendable {
     }
 }
 
+/// The little that the frame of a page shows of an event.
+package struct NextDate: Equatable, Sendable {
+    package let id: TupleID
+    package let title: String
+    package let plan: EventPlan
+
+    package var start: EventTime { plan.start }
+}
+
 /// Reads, lists, changes and cancels events. `PostService` publishes them, and takes their answers as votes.
 package struct EventService: BlogService {
     /// The most events that an agenda lists.
@@ -64,22 +73,30 @@ package struct EventService: BlogService {
         return try await posts.timelines.statuses(ids, for: user.reader).compactMap(ShownEvent.init)
     }
 
-    /// The event for Home; nil also if a filter matches it. Only its first reader at this server reads a tuple.
-    package func next(of user: SignedInUser) async throws -> (id: TupleID, title: String, start: EventTime)? {
+    /// The first events that the user has not declined, without those that a filter matches. Only an event's first reader at this
+    /// server reads its tuple.
+    package func nextDates(of user: SignedInUser, limit: Int) async throws -> [NextDate] {
         let now = clock.now
-        guard let next = index.read({ $0.events.agendas.next(of: user.name, at: now) }) else { return nil }
-        var known = next.known
-        if known == nil,
-            let event = try await posts.timelines.statuses([next.id], for: user.reader).first.flatMap(ShownEvent.init)
-        {
-            let titled: TitledEvent = (event.title, event.plan.start, event.status.changed { $0.filters = [] })
-            index.read { $0.events.agendas.remember(titled, readAt: next.version) }
-            known = titled
+        let next = index.read { $0.events.agendas.next(of: user.name, at: now, limit: limit) }
+        var events: [TitledEvent] = []
+        for (id, known) in next.events {
+            if let known {
+                events.append(known)
+            } else if let event = try await posts.timelines.statuses([id], for: user.reader).first.flatMap(
+                ShownEvent.init)
+            {
+                let titled: TitledEvent = (event.title, event.plan, event.status.changed { $0.filters = [] })
+                index.read { $0.events.agendas.remember(titled, readAt: next.version) }
+                events.append(titled)
+            }
         }
-        guard let known, posts.timelines.filtered([known.status], for: user.name).first?.filterTitle(in: .home) == nil
-        else { return nil }
-        return (next.id, known.title, known.start)
+        guard !events.isEmpty else { return [] }
+        return zip(events, posts.timelines.filtered(events.map(\.status), for: user.name)).compactMap { event, status in
+            status.filterTitle(in: .home) == nil ? NextDate(id: status.id, title: event.title, plan: event.plan) : nil
+        }
     }
+
+    package func next(of user: SignedInUser) async throws -> NextDate? { try await nextDates(of: user, limit: 1).first }
 
     /// The time zone of a topic's latest event.
     package func usualZone(inTopic topic: String, for reader: Reader) -> String? {

@@ -12,6 +12,9 @@ extension GroupService {
         shown(to: user) { state in state.groups.ids(of: user.name).compactMap { state.groups[$0] } }
     }
 
+    /// The user's own groups, in no order. Every page of a club asks.
+    package func labels(of user: SignedInUser) -> [GroupLabel] { index.read { $0.groups.labels(of: user.name) } }
+
     /// The groups in which the user may post, in no order. Every post form asks, so this spares the work of `BlogGroup.name`.
     package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
         index.read { $0.groups.labels(postableBy: user) }

@@ -121,6 +121,9 @@ static const unsigned char file_worker_js[] = {
 static const unsigned char file_zone_js[] = {
 #embed "Assets/Script/zone.js"
 };
+static const unsigned char file_club_css[] = {
+#embed "Assets/club.css"
+};
 static const unsigned char file_composer_css[] = {
 #embed "Assets/composer.css"
 };
@@ -262,6 +265,7 @@ const struct web_resource web_assets[] = {
     {"uploads.js", file_uploads_js, sizeof file_uploads_js},
     {"worker.js", file_worker_js, sizeof file_worker_js},
     {"zone.js", file_zone_js, sizeof file_zone_js},
+    {"club.css", file_club_css, sizeof file_club_css},
     {"composer.css", file_composer_css, sizeof file_composer_css},
     {"groups.css", file_groups_css, sizeof file_groups_css},
     {"icons.svg", file_icons_svg, sizeof file_icons_svg},

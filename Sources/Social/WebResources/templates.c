@@ -10,6 +10,9 @@ static const unsigned char file_access_mustache[] = {
 static const unsigned char file_account_mustache[] = {
 #embed "Templates/account.mustache"
 };
+static const unsigned char file_activity_mustache[] = {
+#embed "Templates/activity.mustache"
+};
 static const unsigned char file_admin_mustache[] = {
 #embed "Templates/admin.mustache"
 };
@@ -363,6 +366,7 @@ const struct web_resource web_templates[] = {
     {"about.mustache", file_about_mustache, sizeof file_about_mustache},
     {"access.mustache", file_access_mustache, sizeof file_access_mustache},
     {"account.mustache", file_account_mustache, sizeof file_account_mustache},
+    {"activity.mustache", file_activity_mustache, sizeof file_activity_mustache},
     {"admin.mustache", file_admin_mustache, sizeof file_admin_mustache},
     {"adminannouncements.mustache", file_adminannouncements_mustache, sizeof file_adminannouncements_mustache},
     {"adminfactors.mustache", file_adminfactors_mustache, sizeof file_adminfactors_mustache},

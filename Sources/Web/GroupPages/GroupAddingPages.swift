@@ -70,7 +70,8 @@ struct GroupAddingPages: PageArea {
             frame: await heads.frame(of: group, on: .adding, viewer),
             head: heads.head(of: group, on: .adding, viewer.say),
             mayChange: true, sought: window.sought, back: window.address,
-            people: people.map { .init($0, as: members[$0.name], for: user) }, pager: window.pager(count: found.count),
+            people: people.map { .init($0, handle: listedHandle(of: $0, viewer), as: members[$0.name], for: user) },
+            pager: window.pager(count: found.count),
             names: names)
         return .page(view, template: "groupadding", status: outcome.status)
     }

@@ -5,12 +5,8 @@ import WebPages
 
 /// A group in the list, and above its own pages.
 struct GroupCard: Encodable, Sendable {
-    /// The number of colours in `groups.css`.
-    private static let hues = 6
-
     let url: String
     let title: String
-    /// The letter or emoji that stands in for a picture.
     let initial: String
     let hue: Int
     let isPrivate: Bool
@@ -21,8 +17,8 @@ struct GroupCard: Encodable, Sendable {
     init(_ group: BlogGroup, _ say: Language) {
         url = PagePath.group(group.id)
         title = group.label.shownTitle(say)
-        initial = title.drop { $0.isPunctuation || $0.isWhitespace }.prefix(1).uppercased()
-        hue = group.id.text.utf8.reduce(0) { $0 + Int($1) } % Self.hues
+        let picture = GroupInitial(group.label, say)
+        (initial, hue) = (picture.letter, picture.hue)
         isPrivate = !group.settings.isOpen
         let kind = isPrivate ? say("Private group") : say("Open group")
         summary = kind + " · " + (group.isAskedBack ? say("You are invited back") : say("\(group.memberCount) members"))

@@ -61,7 +61,9 @@ struct GroupMemberPages: PageArea {
             head: heads.head(of: group, on: .members, viewer.say),
             problem: outcome.problem, mayChange: group.mayChangeMembers, sought: window.sought, back: window.address,
             people: window.shown(of: found).map {
-                .init($0.account, as: $0, for: user, isUnreachable: unreachable.contains($0.account.name))
+                .init(
+                    $0.account, handle: listedHandle(of: $0.account, viewer), as: $0, for: user,
+                    isUnreachable: unreachable.contains($0.account.name))
             },
             pager: window.pager(count: found.count),
             reach: unreachable.isEmpty
@@ -77,7 +79,7 @@ struct GroupMemberPages: PageArea {
 struct GroupPeopleView: FramedView {
     struct Person: Encodable, Sendable {
         let name: String
-        let user: String
+        let handle: String?
         /// The user name as a part of a path.
         let segment: String
         let url: String
@@ -88,10 +90,13 @@ struct GroupPeopleView: FramedView {
         /// Whether the member has neither mail nor push. Only owners learn this.
         let isUnreachable: Bool
 
-        init(_ account: Account, as member: GroupMember?, for viewer: SignedInUser, isUnreachable: Bool = false) {
+        init(
+            _ account: Account, handle: String?, as member: GroupMember?, for viewer: SignedInUser,
+            isUnreachable: Bool = false
+        ) {
             self.isUnreachable = isUnreachable
             name = account.plainName
-            user = account.name.text
+            self.handle = handle
             segment = PagePath.segment(account.name)
             url = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
             face = Avatar.url(of: account)

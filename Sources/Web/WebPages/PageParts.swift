@@ -1,4 +1,5 @@
 import ClusterStatus
+import HTMLTemplates
 import HTTPServer
 import Microblog
 import MicroblogHTTP
@@ -15,7 +16,9 @@ package final class PageParts: Sendable {
     let tuples: TupleRoutes
     /// This server's secret for making the first account.
     let setupSecret: String
-    let groupOptions = KnownGroupOptions()
+    let groupOptions = LastResults<[GroupLabel], [GroupOption]>()
+    let groupLinks = LastResults<[GroupLabel], [ClubFrames.GroupLink]>()
+    let nextDates = LastResults<ClubFrames.DatesSource, HTML>()
     package let streams: PageStreams
     let renderedPosts: RenderedPosts
     let pageCache: ResponseCache<CachedPage>

@@ -54,6 +54,9 @@ package final class AccountService: BlogService {
     /// The account as this server's index has it.
     package func account(named name: AccountName) -> Account? { index.read { $0.account(name) } }
 
+    /// Whether another local account goes by the same name.
+    package func hasNamesake(_ account: Account) -> Bool { index.read { $0.accounts.hasNamesake(account) } }
+
     /// The account whose name somebody wrote. A remote handle may have passed from one account to another.
     package func account(handle: AccountName) -> Account? {
         index.read { $0.federation.account(handle: handle) ?? $0.account(handle) }

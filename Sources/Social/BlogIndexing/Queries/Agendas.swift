@@ -15,11 +15,17 @@ package struct Agendas {
         candidates(of: name, from: time).filter { isShown($0.post, to: name) }
     }
 
-    /// The first event that is neither over nor cancelled, and that the person has not declined.
-    /// - Returns: also its post, if that is remembered, and otherwise the version for `remember`.
-    package func next(of name: AccountName, at now: WallTime) -> (id: TupleID, known: TitledEvent?, version: Int)? {
+    /// The first events that are neither over nor cancelled, and that the person has not declined.
+    /// - Returns: also their posts, if those are remembered, and the version for `remember`.
+    package func next(of name: AccountName, at now: WallTime, limit: Int)
+        -> (events: [(id: TupleID, known: TitledEvent?)], version: Int)
+    {
         let cache = state.polls.knownAgendas
-        return expected(by: name, at: now).first { isShown($0, to: name) }.map { ($0, cache.posts[$0], cache.version) }
+        var events: [(id: TupleID, known: TitledEvent?)] = []
+        for id in expected(by: name, at: now) where events.count < limit && isShown(id, to: name) {
+            events.append((id, cache.posts[id]))
+        }
+        return (events, cache.version)
     }
 
     package func remember(_ event: TitledEvent, readAt version: Int) {

@@ -32,11 +32,15 @@ package struct Groups {
         return ids
     }
 
-    package func labels(postableBy user: SignedInUser) -> [GroupLabel] {
-        state.groupFeeds.memberships(of: user.name).values.compactMap { membership in
+    package func labels(of name: AccountName) -> [GroupLabel] { labels(of: name) { _ in true } }
+
+    package func labels(postableBy user: SignedInUser) -> [GroupLabel] { labels(of: user.name) { $0.mayPost(user) } }
+
+    private func labels(of name: AccountName, where isWanted: (TopicState) -> Bool) -> [GroupLabel] {
+        state.groupFeeds.memberships(of: name).values.compactMap { membership in
             // A membership shows that the topic is a group. Only the group of everybody can lack tuples.
             let group = state.topicRights[membership.group.topic] ?? Self.untouchedEverybody
-            return group.mayPost(user) ? group.label : nil
+            return isWanted(group) ? group.label : nil
         }
     }
 

@@ -47,6 +47,11 @@ struct DemoSample: Sendable {
         var coming, maybe, notComing: [String]
     }
 
+    struct Message: Decodable, Sendable {
+        var user: String
+        var text: String
+    }
+
     struct Group: Decodable, Sendable {
         var title: String
         var description: String
@@ -54,6 +59,8 @@ struct DemoSample: Sendable {
         var owner: String
         var members: [String]
         var threads: [Post]
+        /// The messages between some members and the guest, from the oldest to the newest.
+        var conversation: [Message]?
     }
 
     let people: [Person]

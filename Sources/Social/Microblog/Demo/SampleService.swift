@@ -2,7 +2,7 @@ import BlogStore
 import RecordCoding
 import TupleSpace
 
-/// Fills a demo with sample people, groups and posts.
+/// Fills a demo with sample people, groups, posts and messages.
 package struct SampleService: BlogService {
     package let database: BlogDatabase
     let demoAccounts: DemoAccounts
@@ -71,7 +71,26 @@ private struct SampleWriter {
             let known = written.first { $0.original.post.ownText == post.message }
             count += try await write(post, in: id, writtenAs: known?.id)
         }
+        try await write(group.conversation ?? [])
         return count
+    }
+
+    /// Messages cannot be imported, so they are all new.
+    private func write(_ conversation: [DemoSample.Message]) async throws {
+        guard !conversation.isEmpty else { return }
+        let guest = try user(DemoAccounts.guestName.text)
+        let people = Set(conversation.map(\.user) + [guest.name.text]).sorted()
+        // An interrupted attempt may have written the first messages.
+        let last = try await service.timelines.conversations(StatusPage(limit: 1), of: guest).first?.last
+        let written = conversation.firstIndex { last?.original.post.ownText.hasSuffix($0.text) == true }
+        var parent = last?.id
+        for message in conversation.dropFirst(written.map { $0 + 1 } ?? 0) {
+            let names = people.filter { $0 != message.user }.map { "@\($0) " }.joined()
+            var draft = Draft(message: names + message.text, inReplyTo: parent)
+            draft.visibility = .direct
+            draft.details.language = "en"
+            parent = try await service.posts.post(draft, as: user(message.user))
+        }
     }
 
     private func findOrCreate(_ group: DemoSample.Group, of owner: SignedInUser) async throws -> GroupID {

@@ -78,6 +78,8 @@ package struct Frame: Encodable, Sendable {
     /// Further links. Phones show the first two at the top, and the others in the user's menu.
     var moreTabs: [Tab]
     var reader: Reader?
+    /// Nil for visitors, and on an open site.
+    var club: ClubFrame?
     /// The address for signing in, or nil if the viewer is signed in or there are no accounts.
     var signIn: String?
     var server: String

@@ -39,6 +39,10 @@ package struct Frames: PagePart {
         }
         // The site's pictures need the view, too.
         if blogView.isServing { frame.show(site.look) }
+        if viewer.isInClub, let user = viewer.user {
+            frame.club = await ClubFrames(parts: parts).frame(
+                of: user, at: path, place, isWide: frame.hasSettingsStyle, say)
+        }
         frame.scheme = viewer.preferences.scheme?.rawValue
         let isFirstPage = place == .everyone && path == "/"
         frame.isInner = viewer.user != nil && !isFirstPage && !tabs.main.contains { $0.isCurrent && $0.url == path }
@@ -75,12 +79,16 @@ package struct Frames: PagePart {
         var groups = tab(.groups, "/groups", "group", say("Groups"))
         groups.news = Self.badge(unreadGroups(of: user), say)
         groups.id = "groups"
+        let main = [tab(.home, "/home", "home", say("Home")), groups, compose, notifications, messages]
+        let events = tab(.events, "/events", "event", say("Events"))
+        // The user's menu has the other links.
+        if viewer.isInClub { return (main, [tab(.explore, "/search", "search", say("Search")), events]) }
         let more = [
-            explore, tab(.events, "/events", "event", say("Events")), everyone,
+            explore, events, everyone,
             tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
             tab(.likes, "/favourites", "like", say("Likes")), tab(.lists, "/lists", "list", say("Lists")),
         ]
-        return ([tab(.home, "/home", "home", say("Home")), groups, compose, notifications, messages], more)
+        return (main, more)
     }
 
     /// The number of the user's groups that have unread posts.

@@ -64,5 +64,8 @@ extension Viewer {
     /// Whether `/` leads to Home. The demo's guest stays at the list of all posts, where those of programs appear.
     var beginsOnHome: Bool { user != nil && hasAccounts }
 
+    /// Whether the viewer is signed in on a site for members, whose pages put groups, dates and names first.
+    var isInClub: Bool { user != nil && access != .open }
+
     var latestPostsPath: String { beginsOnHome ? PagePath.latest : "/" }
 }

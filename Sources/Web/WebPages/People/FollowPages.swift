@@ -57,7 +57,7 @@ struct FollowPages: PageArea {
 struct FollowsView: FramedView {
     struct Person: Encodable, Sendable {
         var name: String
-        var user: String
+        var handle: String?
         var url: String
         var face: String
         /// The beginning of the person's bio.

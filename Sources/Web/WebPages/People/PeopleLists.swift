@@ -44,7 +44,7 @@ struct PeopleLists: PagePart {
         }
         let note = account.shownProfile.note.prefix { $0 != "\n" }.prefix(120)
         return .init(
-            name: name, user: account.handle.text,
+            name: name, handle: listedHandle(of: account, viewer),
             url: PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name),
             face: Avatar.url(of: account), note: note.isEmpty ? nil : String(note), follow: button)
     }
@@ -84,6 +84,12 @@ struct PeopleLists: PagePart {
 
 extension PagePart {
     var peopleLists: PeopleLists { PeopleLists(parts: parts) }
+
+    /// The handle beside a name in a list of people. A club knows its members by their names, unless somebody has the same one.
+    package func listedHandle(of account: Account, _ viewer: Viewer) -> String? {
+        let isClear = viewer.isInClub && account.remote == nil && !account.isStranger && !accounts.hasNamesake(account)
+        return isClear ? nil : account.handle.text
+    }
 }
 
 /// People and topics to follow.

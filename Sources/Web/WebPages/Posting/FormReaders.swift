@@ -83,7 +83,11 @@ struct FormReaders: PagePart {
             return form.groups
         }
         let labels = groups.labels(postableBy: user).filter { $0.id != .everybody }
-        if form.chosenGroup == nil { return parts.groupOptions.options(for: labels, of: user.name, viewer.say) }
+        if form.chosenGroup == nil {
+            return parts.groupOptions.result(for: labels, of: user.name, viewer.say) {
+                GroupOption.all(labels, keeping: nil, viewer.say)
+            }
+        }
         return GroupOption.all(labels, keeping: form.chosenGroup, viewer.say)
     }
 

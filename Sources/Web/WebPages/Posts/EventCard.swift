@@ -52,13 +52,16 @@ struct EventCard: Sendable {
         return actions + [("/events/new?copy=\(post)", say("Copy the event"))]
     }
 
+    /// Remote events have no `pollTime`, so they never count as past.
+    private var isPast: Bool { plan.lastMoment < times.pollTime }
+
     private func card(with answers: HTML) -> HTML {
         let written: HTML = language.map { " lang=\"\($0)\"" } ?? ""
         let head = EventDate(plan, seenFrom: times.written, say).html(
             title: title.isEmpty ? "" : "<h3\(written)><bdi>\(title)</bdi></h3>",
             note: place.isEmpty ? "" : "<bdi\(written)>\(place)</bdi>")
         return """
-            <div class="poll event" lang="\(say.code)" dir="\(say.isRightToLeft ? "rtl" : "ltr")">\(head)\(answers)</div>
+            <div class="poll event\(isPast ? " past" : "")" lang="\(say.code)" dir="\(say.isRightToLeft ? "rtl" : "ltr")">\(head)\(answers)</div>
             """
     }
 

@@ -46,13 +46,16 @@ struct HomePages: PageArea {
                 view.markerURL = TimelineView.address("/home", from: marker)
             }
             view.form = await formReaders.added(to: PostFormView(back: "/home", viewer: viewer), viewer)
-            if let next = try await events.next(of: user), !view.firstPosts.contains(next.id.rawValue) {
-                view.nextEvent = .init(
-                    title: next.title, time: next.start.words(say), url: PagePath.id(ofPost: next.id))
-            }
             view.newcomer = await newcomerSteps.newcomer(viewer)
             if mail.isOn { view.waitingAddress = await AddressConfirmationPages(parts: parts).waiting(for: user, say) }
-            timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
+            // A club's frame has the next dates, and no topics.
+            if !viewer.isInClub {
+                if let next = try await events.next(of: user), !view.firstPosts.contains(next.id.rawValue) {
+                    view.nextEvent = .init(
+                        title: next.title, time: next.start.words(say), url: PagePath.id(ofPost: next.id))
+                }
+                timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
+            }
         }
         return view
     }

@@ -1,4 +1,5 @@
 import BlogModel
+import BlogText
 import TupleSpace
 
 /// The local accounts and their sessions.
@@ -17,6 +18,9 @@ package final class AccountTable: IndexTable {
 
     @exclusivity(unchecked) private var suspended: Set<AccountName> = []
 
+    /// How many accounts in `byKey` have each `nameKey`.
+    @exclusivity(unchecked) private var nameCounts: [String: Int] = [:]
+
     package subscript(key: String) -> Account? { byKey[key] }
     func contains(key: String) -> Bool { byKey.index(forKey: key) != nil }
     package var all: Dictionary<String, Account>.Values { byKey.values }
@@ -34,6 +38,19 @@ package final class AccountTable: IndexTable {
     package func isSuspended(_ name: AccountName) -> Bool { suspended.contains(name) }
     var suspendedCount: Int { suspended.count }
 
+    /// Whether another account goes by the same name, apart from case, accents and spaces.
+    package func hasNamesake(_ account: Account) -> Bool { nameCounts[Self.nameKey(account), default: 0] > 1 }
+
+    private static func nameKey(_ account: Account) -> String {
+        Spelling.loose((account.displayName ?? account.name.text).filter { !$0.isWhitespace })
+    }
+
+    private func countName(of account: Account?, _ change: Int) {
+        guard let key = account.map(Self.nameKey) else { return }
+        let count = nameCounts[key, default: 0] + change
+        nameCounts[key] = count > 0 ? count : nil
+    }
+
     package func isDeleted(key: String) -> Bool { deleted[key] != nil }
     package var allDeleted: Dictionary<String, Account>.Values { deleted.values }
     package var byKeyWithDeleted: [String: Account] { byKey.merging(deleted) { existing, _ in existing } }
@@ -50,6 +67,7 @@ package final class AccountTable: IndexTable {
     func change(account stored: StoredTuple, isPresent: Bool) -> Account? {
         guard isPresent else {
             guard let key = keysByID.removeValue(forKey: stored.id) else { return nil }
+            countName(of: byKey[key], -1)
             if let account = byKey.removeValue(forKey: key) { suspended.remove(account.name) }
             deleted[key] = nil
             return nil
@@ -58,7 +76,9 @@ package final class AccountTable: IndexTable {
         let key = account.name.key
         let isDeleted = account.standing == .deleted
         keysByID[account.id] = key
+        countName(of: byKey[key], -1)
         byKey[key] = isDeleted ? nil : account
+        countName(of: byKey[key], 1)
         deleted[key] = isDeleted ? account : nil
         if account.standing == .suspended { suspended.insert(account.name) } else { suspended.remove(account.name) }
         return account

@@ -1,7 +1,7 @@
 import BlogModel
 import TupleSpace
 
-/// Remembers the first events of readers, and the posts of those events, because Home shows one. Any change of an event must clear it.
+/// Remembers the first events of readers, and the posts of those events, because most pages show some. Any change of an event must clear it.
 ///
 /// It holds only candidates, so blocks and rights need not clear it.
 final class KnownAgendas: IndexTable {
@@ -34,5 +34,5 @@ final class KnownAgendas: IndexTable {
     func forgetAll() { (agendas, posts, version) = ([:], [:], version + 1) }
 }
 
-/// An event for Home's line. Its status is that of any reader, and serves only to apply filters.
-package typealias TitledEvent = (title: String, start: EventTime, status: Status)
+/// One of a reader's next events. Its status is that of any reader, and serves only to apply filters.
+package typealias TitledEvent = (title: String, plan: EventPlan, status: Status)

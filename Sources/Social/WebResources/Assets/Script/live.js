@@ -3,7 +3,7 @@ import { delay } from "./retries.js";
 import { look, note } from "./lost.js";
 import { load, renew } from "./renew.js";
 import { markUnread } from "./unread.js";
-import { offerNew } from "./strip.js";
+import { offerNew, showFirstPosts } from "./strip.js";
 
 // Listens to a server's events. A browser opens six connections to one server, so only a visible page holds one.
 // `address` is called for each connection, and no connection is made if it returns nothing. Returns a function that
@@ -90,6 +90,7 @@ const hear = ({ data }) => {
   if (list && !document.querySelector(".post-form[aria-busy]")) {
     const talks = list.closest(".talks");
     offerNew(posts);
+    if (posts) showFirstPosts().catch(look);
     // Messages are shown at once, unless the user is typing. A user who waits for a reply has focused a message, or the
     // empty field.
     const isField = activeElement.id === "message";

@@ -71,6 +71,9 @@ export const renew = (page) => {
   if (form && empty) empty.replaceWith(form);
   here.replaceChildren(...there.childNodes);
   if (list) dropRepeats();
+  // The new posts may be events.
+  const dates = page.querySelector(".dates");
+  if (dates) document.querySelector(".dates:not(:focus-within)")?.replaceWith(dates);
   tellTimes();
   return added;
 };

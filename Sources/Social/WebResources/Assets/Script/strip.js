@@ -1,6 +1,6 @@
 import { say } from "./texts.js";
 import { goTo, load } from "./renew.js";
-import { listOf } from "./paging.js";
+import { listOf, showList, tellExtended } from "./paging.js";
 import { startMarker } from "./marker.js";
 import { countNewAbove, hasNewer } from "./unread.js";
 import { showNewest } from "./position.js";
@@ -30,6 +30,24 @@ export const offerNew = (number = unloaded) => {
   freshLink.hidden = !text;
 };
 for (const kind of ["unread", "extended"]) document.addEventListener(kind, () => offerNew());
+
+// An empty group has no post that could move, so it shows its first ones by itself. The post form stays untouched.
+let isLoadingFirst = false;
+export const showFirstPosts = async () => {
+  const isEmpty = () => document.querySelector(".timeline.groups > .empty");
+  if (isLoadingFirst || !isEmpty()) return;
+  isLoadingFirst = true;
+  try {
+    const page = await load(freshLink.href);
+    if (!isEmpty() || !listOf(page)?.children.length) return;
+    showList(page);
+    Object.assign(listOf().dataset, listOf(page).dataset);
+    document.querySelector("[data-stream]").replaceWith(page.querySelector("[data-stream]"));
+    tellExtended();
+  } finally {
+    isLoadingFirst = false;
+  }
+};
 
 freshLink?.addEventListener("click", async (event) => {
   if (event.ctrlKey || event.metaKey || event.shiftKey) return;
