@@ -358,6 +358,9 @@ static const unsigned char file_topicitem_mustache[] = {
 static const unsigned char file_topicrights_mustache[] = {
 #embed "Templates/topicrights.mustache"
 };
+static const unsigned char file_votes_mustache[] = {
+#embed "Templates/votes.mustache"
+};
 static const unsigned char file_waitingaddress_mustache[] = {
 #embed "Templates/waitingaddress.mustache"
 };
@@ -482,6 +485,7 @@ const struct web_resource web_templates[] = {
     {"token.mustache", file_token_mustache, sizeof file_token_mustache},
     {"topicitem.mustache", file_topicitem_mustache, sizeof file_topicitem_mustache},
     {"topicrights.mustache", file_topicrights_mustache, sizeof file_topicrights_mustache},
+    {"votes.mustache", file_votes_mustache, sizeof file_votes_mustache},
     {"waitingaddress.mustache", file_waitingaddress_mustache, sizeof file_waitingaddress_mustache},
 };
 const size_t web_template_count = sizeof web_templates / sizeof *web_templates;

@@ -71,8 +71,10 @@ package enum GatewayLimits {
     package static let signUps = 25
     /// Requests for a mailed password link from one address, in 30 minutes.
     package static let passwordLinks = 10
-    /// Pictures in half an hour, and also deletions. This is Mastodon's limit.
-    package static let images = 30
+    /// Pictures in half an hour: several posts with the most that one can have.
+    package static let images = 150
+    /// Deletions in half an hour. This is Mastodon's limit.
+    package static let deletions = 30
     /// Log lines in five minutes about refused requests of one address, so that strangers cannot fill the disk.
     package static let refusalLines = 30
     /// Activities in five minutes from one other instance, and the follows from an instance that was unknown before.

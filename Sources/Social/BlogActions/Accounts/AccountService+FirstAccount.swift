@@ -48,7 +48,9 @@ extension AccountService {
                         SignUpSetting.layout.fields(choice: .string(SignUpRule.invitation.rawValue)),
                         to: BlogSpaces.settings),
                 ]
-            if access != .open { steps += access.steps }
+            if access != .open {
+                steps += access.steps + [.write(Site().withLongPosts.fields, to: BlogSpaces.settings)]
+            }
             let founder = try await create(name, .password(password), .admin, by: name, steps)
             await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }
             return founder

@@ -135,7 +135,8 @@ extension PostDetails {
     /// Whether the details are no longer than those of posts that people write here.
     fileprivate var isOfUsualSize: Bool {
         attachments.count
-            <= (attachments.allSatisfy { $0.remote != nil } ? FederationLimits.attachments : BlogLimits.picturesPerPost)
+            <= (attachments.allSatisfy { $0.remote != nil }
+                ? FederationLimits.attachments : BlogLimits.picturesPerClubPost)
             && value.encodedByteCount <= PostRules.messageBytes * 4
     }
 }

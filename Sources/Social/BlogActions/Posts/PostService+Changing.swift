@@ -116,6 +116,12 @@ extension PostService {
         let audience = try audience(of: post, saying: new.message, details, as: user)
         try Self.check(audience, canDownloadFilesOf: details)
         new.revise(details, naming: audience.people)
+        guard details.poll?.showsNames != true || old.poll?.showsNames == true else {
+            throw BlogError(.invalid, "An edit cannot make a poll show names. Post a new poll instead.")
+        }
+        // A post whose private topic was opened keeps what it has.
+        let addsNothing = details.attachments.count <= old.attachments.count && details.poll == old.poll
+        if !addsNothing || !index.read({ $0.federatedPosts.mayLeave(post) }) { try checkClubLimits(of: new) }
         if post.message != new.message || old.isMarkdown != details.isMarkdown {
             try UnclearNames.check(new, by: user, in: index)
         }

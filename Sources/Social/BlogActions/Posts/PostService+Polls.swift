@@ -40,6 +40,11 @@ extension PostService {
         return try await counted(choices, in: post, by: user)
     }
 
+    /// See `VoteCounts.voters`.
+    package func voters(in status: Status, for user: SignedInUser) -> [[Account]]? {
+        index.read { $0.voteCounts.voters(in: status.original.id, for: user.name) }
+    }
+
     private func counted(_ choices: [Int], in post: TupleID, by user: SignedInUser) async throws -> Status {
         let voted = try await timelines.status(post, for: user.reader)
         guard voted.original.post.results?.ownChoices == choices else {

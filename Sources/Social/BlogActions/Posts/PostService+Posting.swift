@@ -90,6 +90,7 @@ extension PostService {
             throw BlogError(
                 .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
         }
+        try checkClubLimits(of: post)
         try UnclearNames.check(post, by: user, in: index)
         try await database.checkForSpam(post)
         if case .group(let topic, _) = audience, !post.isBackfilled {
@@ -184,8 +185,21 @@ extension PostService {
             .invalid, "People on other instances can open a PDF only in a public post. Remove the file or their names.")
     }
 
+    func checkClubLimits(of post: Post) throws(BlogError) {
+        guard let excess = ClubLimits.excess(of: post.details) else { return }
+        guard !index.read({ $0.federatedPosts.mayLeave(post) }) else { throw BlogError(.invalid, excess) }
+        // Not `notReady`: pages would send the post again and again, and an upgrade can take days.
+        guard database.upgrade.offers(.clubLimits) else {
+            let (pictures, options) = (BlogLimits.picturesPerPost, Poll.optionCount.upperBound)
+            throw BlogError(
+                .invalid,
+                "Until all servers run the new version, a post has at most \(pictures) pictures, and a poll has at most \(options) options and no names."
+            )
+        }
+    }
+
     func check(_ details: PostDetails) throws {
-        try details.checkLimits()
+        try details.checkLimits(pictures: BlogLimits.picturesPerClubPost)
         if details.event != nil {
             guard details.attachments.isEmpty else {
                 throw BlogError(.invalid, "An event cannot have pictures. Add them in a reply.")

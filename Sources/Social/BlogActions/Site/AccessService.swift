@@ -29,6 +29,7 @@ package struct AccessService: BlogService {
         var transaction = try BlogTransaction(by: administrator, atLeast: .admin, access.steps)
         transaction.add(.auditEntry("access", administrator.name, access.rawValue))
         transaction.federate(.nothing)
+        if access != .open { transaction.add(contentsOf: try await stepsForNewClub()) }
         if access == .closed {
             transaction.add(try await stepWithoutFederation())
             try await guardPolicies()
@@ -40,6 +41,21 @@ package struct AccessService: BlogService {
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError.justChanged
         }
+    }
+
+    /// A site that is closed to visitors before its first post gets long posts, unless an admin has chosen a length.
+    private func stepsForNewClub() async throws -> [Transaction.Step] {
+        func first(_ template: Template, in space: String) async throws -> [Value]? {
+            try await server.read(template, from: space, timeout: .none, consistency: .linearizable).tuple?.tuple.fields
+        }
+        guard try await read() == .open else { return [] }
+        for (space, posts) in PostTuple.templates() where try await first(posts, in: space) != nil { return [] }
+        let (space, stored) = (BlogSpaces.settings, try await first(Site.template, in: BlogSpaces.settings))
+        let site = stored.flatMap { Site($0) } ?? Site()
+        guard site.postLength == Site().postLength else { return [] }
+        let former: Transaction.Step =
+            stored.map { .take(space: space, .init(exactly: $0)) } ?? .absent(space: space, .init(Site.template))
+        return [former, .write(site.withLongPosts.fields, to: space)]
     }
 
     /// Repeats a stricter choice that was made after a restored backup.

@@ -55,6 +55,21 @@ package struct VoteCounts {
         return results
     }
 
+    /// The people who chose each option, by name; nil unless the poll shows names to this reader now. Nobody is named whom the reader blocks,
+    /// or who blocks the reader.
+    package func voters(in post: TupleID, for reader: AccountName) -> [[Account]]? {
+        guard let poll = state.details(of: post)?.poll, poll.showsNames, state.events.readsTopic(reader, of: post),
+            !poll.hidesTotals || poll.end <= state.clock.now
+        else { return nil }
+        let (isCounted, isSeen) = (isCounted(in: .poll(poll), of: post), state.listings.isSeen(by: .member(reader)))
+        var voters: [[Account]] = poll.options.map { _ in [] }
+        for vote in state.polls.votes(in: post).sorted(by: { $0.by < $1.by })
+        where isCounted(vote) && isSeen(vote.by) && !state.isSuspended(vote.by) {
+            for choice in vote.choices { voters[choice].append(state.author(vote.by)) }
+        }
+        return voters
+    }
+
     /// Adds the totals of a remote poll. They include the local votes from before they arrived, unless these were still on their way.
     func addTotals(of origin: RemoteOrigin, in post: TupleID, to results: inout QuestionResults) {
         guard origin.totals.count == results.votes.count + 1, let counted = origin.counted else { return }

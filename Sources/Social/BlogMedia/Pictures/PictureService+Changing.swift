@@ -98,7 +98,7 @@ extension PictureService {
 
     /// Keeps pictures for as long as a post or profile shows them. Anybody can write tuples that name any image, so only the user's own images change.
     package func show(_ images: [TupleID], by name: AccountName) async throws {
-        for id in Set(images).prefix(BlogLimits.picturesPerPost) where try await image(id)?.owner == name {
+        for id in Set(images).prefix(BlogLimits.picturesPerClubPost) where try await image(id)?.owner == name {
             _ = try await server.renew(id, in: BlogSpaces.media, lease: .forever)
         }
     }
@@ -115,7 +115,7 @@ extension PictureService {
     {
         guard !images.isEmpty else { return }
         try await database.confirmView()
-        let unused = Array(onlyShown(by: post, images, of: name).prefix(BlogLimits.picturesPerPost))
+        let unused = Array(onlyShown(by: post, images, of: name).prefix(BlogLimits.picturesPerClubPost))
         for id in unused where try await image(id)?.owner == name {
             let lease = Timeout.lasting(delay ?? looseImageLifetime)
             _ = try await server.renew(id, in: BlogSpaces.media, lease: lease)

@@ -188,7 +188,7 @@ extension PictureService {
     /// - Throws: `invalid` if there is no such image, or it belongs to somebody else.
     package func images(_ ids: [TupleID], of user: SignedInUser) async throws -> [AttachedPicture] {
         var images: [AttachedPicture] = []
-        for id in ids.prefix(BlogLimits.picturesPerPost + 1) {
+        for id in ids.prefix(BlogLimits.picturesPerClubPost + 1) {
             // Read the newest version: apps describe a picture, perhaps at another server, and post it at once.
             guard let (record, _) = try await stored(id, .linearizable), record.owner == user.name else {
                 throw Self.noPicture(id)

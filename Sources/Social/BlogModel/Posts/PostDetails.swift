@@ -43,7 +43,8 @@ package struct PostDetails: Hashable, Sendable {
 
     /// - Parameter isRemote: whether a server wrote the map for a remote post. The programs of local users could forge its further entries.
     /// - Parameter mayBeEvent: false if a program may have written the map. It could turn a secret poll into an event while people vote.
-    package init(_ entries: [Value.MapEntry], isRemote: Bool = false, mayBeEvent: Bool = false) {
+    /// - Parameter isDraft: whether the details are checked again before they are published.
+    package init(_ entries: [Value.MapEntry], isRemote: Bool = false, mayBeEvent: Bool = false, isDraft: Bool = false) {
         isMarkdown = entries["format"]?.text == "markdown"
         needsQuoteApproval = entries["asks"] == .bool(true)
         replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
@@ -61,7 +62,8 @@ package struct PostDetails: Hashable, Sendable {
         if case .list(let list)? = entries["images"] {
             attachments = list.compactMap { $0.entries.flatMap(AttachedPicture.init) }
         }
-        question = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }.map { .poll($0) }
+        question = entries["poll"]?.entries
+            .flatMap { Poll($0, isRemote: isRemote, hasClubLimits: mayBeEvent || isDraft) }.map { .poll($0) }
         if mayBeEvent, let plan = entries["event"]?.entries { question = EventPlan(plan).map { .event($0) } }
         if mayBeEvent { news = entries["news"]?.entries.flatMap { EventNews($0) } }
         // Long names are ignored: any program may write such a map, and every reader receives the name.
@@ -82,7 +84,7 @@ package struct PostDetails: Hashable, Sendable {
     }
 
     /// Checks the sizes of a local post's warning, language and pictures.
-    package func checkLimits() throws(BlogError) {
+    package func checkLimits(pictures: Int = BlogLimits.picturesPerPost) throws(BlogError) {
         guard warning.utf8.count <= PostRules.messageBytes, warning.count <= BlogLimits.warningLength else {
             throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")
         }
@@ -90,10 +92,8 @@ package struct PostDetails: Hashable, Sendable {
             throw BlogError(
                 .invalid, "A language is a code such as en, with at most \(BlogLimits.languageBytes) bytes.")
         }
-        guard attachments.count <= BlogLimits.picturesPerPost else {
-            throw BlogError(
-                .invalid,
-                "A post has at most \(BlogLimits.picturesPerPost) pictures; this one has \(attachments.count).")
+        guard attachments.count <= pictures else {
+            throw BlogError(.invalid, "A post has at most \(pictures) pictures; this one has \(attachments.count).")
         }
         let bytes = BlogLimits.pictureDescriptionLength * BlogLimits.bytesPerCharacter
         guard attachments.allSatisfy({ $0.description.utf8.count <= bytes }) else {
@@ -101,6 +101,10 @@ package struct PostDetails: Hashable, Sendable {
         }
         guard attachments.allSatisfy({ $0.description.count <= BlogLimits.pictureDescriptionLength }) else {
             throw BlogError(.invalid, "A description has at most \(BlogLimits.pictureDescriptionLength) characters.")
+        }
+        let total = BlogLimits.descriptionBytesPerPost
+        guard attachments.reduce(0, { $0 + $1.description.utf8.count }) <= total else {
+            throw BlogError(.invalid, "The descriptions of a post have at most \(total) bytes together.")
         }
     }
 

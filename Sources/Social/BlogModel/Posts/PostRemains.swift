@@ -25,7 +25,7 @@ package struct PostRemains: Sendable {
     }
 
     private var fields: [Value] {
-        let ids = pictures.prefix(BlogLimits.picturesPerPost).map { Value.id($0) }
+        let ids = pictures.prefix(BlogLimits.picturesPerClubPost).map { Value.id($0) }
         return Self.layout.fields {
             switch $0 {
             case .post: .id(post)

@@ -168,7 +168,7 @@ extension Post {
         let isForAll = audience.choice == .public() && remote == nil && !isBackfilled
         let isSimple =
             details.warning.isEmpty && details.event == nil && details.news == nil && !details.changesNames(in: message)
-        if !isForAll || !isSimple { requireFullTuple() }
+        if !isForAll || !isSimple || ClubLimits.excess(of: details) != nil { requireFullTuple() }
     }
 
     private var detailsAndLimits: Value { details.value(for: audience, goesToAllMembers: goesToAllMembers) }

@@ -57,7 +57,7 @@ extension ScheduledPost {
         let details = entries["details"]?.entries ?? []
         draft.choice = Audience(visibility, storedWith: details)
         draft.addressesParent = entries["only-named"] != .bool(true)
-        draft.details = PostDetails(details)
+        draft.details = PostDetails(details, isDraft: true)
         if let post = entries["quoted"]?.tupleID, let url = entries["quoted-address"]?.text, url.utf8.count <= 2_048 {
             draft.quoted = QuotedAddress(post, url: url)
         }

@@ -32,6 +32,13 @@ package struct Site: Equatable, Sendable {
     package var postLength = Site.postLengths.lowerBound
     package static let postLengths = PostRules.messageLength.upperBound...5_000
 
+    /// This description with the length of posts that a new site for members has.
+    package var withLongPosts: Site {
+        var site = self
+        site.postLength = Self.postLengths.upperBound
+        return site
+    }
+
     /// Whether people who are signed out can use the contact. They cannot write to an `@name`.
     package var isContactForVisitors: Bool {
         var (isReachable, hasName) = (false, false)

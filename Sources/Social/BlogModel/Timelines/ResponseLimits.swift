@@ -104,10 +104,12 @@ extension String {
 }
 
 extension PostDetails {
+    private static let attachmentLimit = max(FederationLimits.attachments, BlogLimits.picturesPerClubPost)
+
     /// Whether a program has stored a field that no post can have. Earlier releases did not check them all.
     package var hasOversizedField: Bool {
         language?.utf8.count ?? 0 > ResponseLimits.languageBytes || warning.utf8.count > PostRules.messageBytes
-            || attachments.count > FederationLimits.attachments
+            || attachments.count > Self.attachmentLimit
             || attachments.contains { $0.description.utf8.count > ResponseLimits.descriptionBytes }
     }
 
@@ -115,7 +117,7 @@ extension PostDetails {
     package mutating func shorten() {
         if language?.utf8.count ?? 0 > ResponseLimits.languageBytes { language = nil }
         warning.shorten(toBytes: ResponseLimits.excerptBytes)
-        attachments = Array(attachments.prefix(FederationLimits.attachments))
+        attachments = Array(attachments.prefix(Self.attachmentLimit))
         for place in attachments.indices {
             attachments[place].description.shorten(toBytes: ResponseLimits.excerptBytes)
         }

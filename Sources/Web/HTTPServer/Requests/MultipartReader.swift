@@ -10,7 +10,8 @@ package struct MultipartReader {
         case before, head, content, after
     }
 
-    private static let partLimit = 160
+    /// The longest thread has two fields for each of its 200 pictures.
+    private static let partLimit = 500
     private static let headBytes = 16 << 10
     private static let lineEnd = Array("\r\n".utf8)
 

@@ -8,7 +8,7 @@ extension Entities {
         let (draft, details) = (later.draft, later.draft.details)
         let post = sources.posts.content(of: later)
         let source = AppLines(post: post).source(sources.posts.groupNames(of: later.by), origin: origin)
-        let media = details.attachmentsWithoutPDFs
+        let media = FurtherPictures.shown(of: details)
         let poll: JSON? = details.poll.map { poll in
             [
                 "options": .array(poll.options.map { .string($0) }), "expires_in": .count(later.pollSeconds),

@@ -153,7 +153,8 @@ extension Entities {
         return [
             "media_attachments": .array(
                 post.remote == nil
-                    ? post.details.attachmentsWithoutPDFs.map { image($0, of: author) } : post.attachments.map(picture)),
+                    ? FurtherPictures.shown(of: post.details).map { image($0, of: author) }
+                    : post.attachments.map(picture)),
             "poll": post.results.map { poll($0, of: id, by: author, post.details, emoji: post.emoji) } ?? .null,
             "reblog": reblog,
             "quote": quote, "filtered": filtered(post.filters),
@@ -183,7 +184,11 @@ extension Entities {
             ]
         }
         let words = details.ownText(of: message)
-        let files: HTML = FileLink.all(in: details, origin: origin).map(\.html).joined()
+        let further = author.remote == nil ? FurtherPictures(of: details) : nil
+        let files: HTML =
+            ([further?.html(of: post, origin: origin) ?? ""] + FileLink.all(in: details, origin: origin).map(\.html))
+            .joined()
+        let pictures = details.attachmentsWithoutPDFs.dropLast(further?.ids.count ?? 0)
         let renderer = TextHTML(origin: origin, people: sources.accounts.people(mentionedIn: message))
         return [
             "content": .string(
@@ -192,7 +197,7 @@ extension Entities {
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,
-            "media_attachments": .array(details.attachmentsWithoutPDFs.map { image($0, of: author, in: post) }),
+            "media_attachments": .array(pictures.map { image($0, of: author, in: post) }),
             "emojis": [],
         ]
     }

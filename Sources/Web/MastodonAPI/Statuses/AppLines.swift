@@ -28,6 +28,8 @@ struct AppLines {
 
     private var needsLocalOnly: Bool { post.visibility == .private && post.audience.isMembersOnly && post.group == nil }
 
+    private var further: FurtherPictures? { post.remote == nil ? FurtherPictures(of: post.details) : nil }
+
     /// The text that apps show.
     func content(_ body: FormattedText, of id: TupleID, isReply: Bool, origin: String) -> HTML {
         var html = TextHTML.content(of: post, body, isReply: isReply, origin: origin)
@@ -41,6 +43,11 @@ struct AppLines {
             let link = Self.notice(EventText.language(of: post.details)).link
             html += "<p><a href=\"\(origin + PagePath.answers(to: news.event))\">\(link)</a></p>"
         }
+        if post.details.poll?.showsNames == true {
+            let (notice, link) = Self.noticeOfNames(EventText.language(of: post.details))
+            html += "<p>\(notice) <a href=\"\(origin + PagePath.votes(in: id))\">\(link)</a></p>"
+        }
+        if let further { html += further.html(of: id, origin: origin) }
         for link in FileLink.all(in: post.details, origin: origin) { html += link.html }
         if needsLocalOnly { return "<p>\(Self.localOnly)</p>\(html)" }
         guard let group else { return html }
@@ -65,7 +72,11 @@ struct AppLines {
         {
             head.append(Self.markdown)
         }
-        let tail = post.details.event.map { $0.lines + [Self.notice(EventText.language(of: post.details)).text] } ?? []
+        var tail = post.details.event.map { $0.lines + [Self.notice(EventText.language(of: post.details)).text] } ?? []
+        if post.details.poll?.showsNames == true {
+            tail.append(Self.noticeOfNames(EventText.language(of: post.details)).text)
+        }
+        if let further { tail.append(further.text(origin: origin)) }
         let files = FileLink.all(in: post.details, origin: origin).map(\.text)
         return [head, [text], tail, files].filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(
             separator: "\n\n")
@@ -74,6 +85,11 @@ struct AppLines {
     /// Tells the users of apps that an event's poll is not secret.
     static func notice(_ say: Language) -> (text: String, link: String) {
         (say("Answers show names."), say("See all answers, or change yours"))
+    }
+
+    /// The same for a poll that shows names.
+    static func noticeOfNames(_ say: Language) -> (text: String, link: String) {
+        ("👤 " + say("Readers of this poll see your name with your vote."), say("See who voted"))
     }
 
     private static func sign(of group: GroupLabel) -> String { group.isOpen ? openSign : privateSign }

@@ -42,6 +42,12 @@ struct DraftReader: APIPart {
         draft.quotePolicy = try parameters.quotePolicy() ?? preferences.quotePolicy
         draft.quoted = try await quoted(call, by: user)
         draft.details = try await details(call, user, event: text.occasion.map { EventPlan($0) })
+        let further = text.pictures.filter { id in !draft.details.attachments.contains { $0.id == id } }
+        draft.details.attachments += try await pictures.images(further, of: user)
+        if text.showsNames, var poll = draft.details.poll {
+            poll.showsNames = true
+            draft.details.question = .poll(poll)
+        }
         for file in text.files where !draft.details.attachments.contains(where: { $0.id == file }) {
             draft.details.attachments.append(try await pdf(file, of: user))
         }
@@ -210,6 +216,8 @@ struct DraftReader: APIPart {
             poll.hidesTotals = hidesTotals
             return poll
         }
-        return try Poll(options: options, isMultiple: isMultiple, hidesTotals: hidesTotals, lasting: seconds, from: now)
+        return try Poll(
+            options: options, isMultiple: isMultiple, hidesTotals: hidesTotals, showsNames: former?.showsNames ?? false,
+            lasting: seconds, from: now)
     }
 }

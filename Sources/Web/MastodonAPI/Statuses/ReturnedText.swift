@@ -15,6 +15,9 @@ struct ReturnedText {
     private(set) var occasion: Occasion?
     /// The PDFs whose links the text had.
     private(set) var files: [TupleID] = []
+    /// The pictures that the app did not get with the post that it copies.
+    private(set) var pictures: [TupleID] = []
+    private(set) var showsNames = false
     private var lines: [Substring] = []
     private var hasRemoved = false
 
@@ -25,11 +28,18 @@ struct ReturnedText {
         guard quoted != nil || text.utf8.contains(where: { $0 == 0xF0 || $0 == 0xE2 }) else { return }
         lines = Self.lines(of: text)
         removeFiles { _ in true }
+        if let further = removeFurtherPictures() {
+            guard !further.isEmpty else {
+                throw BlogError(.invalid, "This app cannot copy the pictures in the line with 🖼. Remove that line.")
+            }
+            pictures = further
+        }
+        showsNames = removeNotice(AppLines.noticeOfNames, below: 0)
         removeHead(quoting: quoted) { _ in true }
         if let group, let tag = lines.last(where: { $0.hasPrefix("#") && GroupWord.key($0) == GroupWord.key(group) }) {
             remove(String(tag))
         }
-        if let time = lines.lastIndex(where: Self.isTime), removeNotice(below: time) {
+        if let time = lines.lastIndex(where: Self.isTime), removeNotice(AppLines.notice, below: time) {
             let end = lines.dropFirst(time + 1).first?.hasPrefix("📍") == true ? time + 1 : time
             occasion = Occasion(lines: lines[time...end].map { String(Self.trimmed($0)) })
             guard occasion != nil else {
@@ -49,6 +59,8 @@ struct ReturnedText {
         guard text != post.ownText else { return }
         lines = Self.lines(of: text)
         removeFiles { file in post.details.attachments.contains { $0.id == file } }
+        if FurtherPictures(of: post.details) != nil { _ = removeFurtherPictures() }
+        if post.details.poll?.showsNames == true { _ = removeNotice(AppLines.noticeOfNames, below: 0) }
         let added = AppLines(post: post)
         let keys = added.group?.keys.map { GroupWord.key(added.name($0)) } ?? []
         removeHead(quoting: post.quote?.post) { keys.contains(GroupWord.key($0)) }
@@ -57,7 +69,7 @@ struct ReturnedText {
         }
         if post.details.news != nil { _ = remove(mark: AppLines.notice(EventText.language(of: post.details)).link) }
         if let plan = post.details.event {
-            _ = removeNotice(below: 0)
+            _ = removeNotice(AppLines.notice, below: 0)
             _ = remove(mark: AppLines.weekly)
             let shown = EventText(plan, EventText.language(of: post.details)).linesInApps(mentioning: post.mentioned)
             for line in Set(plan.lines + shown) { remove(line) }
@@ -79,11 +91,21 @@ struct ReturnedText {
     /// This comes first, because a file's name may look like any of our other lines.
     private mutating func removeFiles(where isOwn: (TupleID) -> Bool) {
         // One file more than the limit is enough for the post to be refused.
-        for (place, line) in lines.enumerated().reversed() where files.count <= BlogLimits.picturesPerPost {
+        for (place, line) in lines.enumerated().reversed() where files.count <= BlogLimits.picturesPerClubPost {
             guard let (file, range) = FileLink.first(in: line), isOwn(file) else { continue }
             if !files.contains(file) { files.insert(file, at: 0) }
             replace(place, with: line[..<range.lowerBound] + line[range.upperBound...])
         }
+    }
+
+    /// - Returns: nil if the text has no such line.
+    private mutating func removeFurtherPictures() -> [TupleID]? {
+        for (place, line) in lines.enumerated().reversed() {
+            guard let (ids, range) = FurtherPictures.first(in: line) else { continue }
+            replace(place, with: line[..<range.lowerBound] + line[range.upperBound...])
+            return ids
+        }
+        return nil
     }
 
     private mutating func removeHead(quoting quoted: TupleID?, isOwnGroup: (String) -> Bool) {
@@ -109,8 +131,8 @@ struct ReturnedText {
     }
 
     /// The author may have typed on at the end of this line.
-    private mutating func removeNotice(below start: Int) -> Bool {
-        for (text, link) in Languages.all.map(AppLines.notice) {
+    private mutating func removeNotice(_ notice: (Language) -> (text: String, link: String), below start: Int) -> Bool {
+        for (text, link) in Languages.all.map(notice) {
             guard let place = lines.dropFirst(start).lastIndex(where: { $0.hasPrefix(text) }) else { continue }
             replace(place, with: Self.trimmed(lines[place].dropFirst(text.count)).trimmingPrefix(link))
             return true

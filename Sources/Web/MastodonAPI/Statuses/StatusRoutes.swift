@@ -124,9 +124,10 @@ struct StatusRoutes: APIArea {
             throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
         }
         var details = try await drafts.details(call, user, event: old.event, replacing: old.poll)
-        // Apps do not know a PDF as an attachment, so they cannot list it.
+        // Apps do not know a PDF as an attachment, and get only the first pictures. They cannot list the rest.
+        let shown = FurtherPictures.shown(of: old).map(\.id)
         for (place, file) in old.attachments.enumerated()
-        where file.label != nil && !details.attachments.contains(where: { $0.id == file.id }) {
+        where !shown.contains(file.id) && !details.attachments.contains(where: { $0.id == file.id }) {
             details.attachments.insert(file, at: min(place, details.attachments.count))
         }
         // Many clients send neither a format nor a language, so keep the old ones.

@@ -36,6 +36,8 @@ package enum PagePath {
 
     /// Ice Cubes takes an address that ends in a number for a post, and never opens its page.
     package static func answers(to event: TupleID) -> String { "/events/\(event)/answers" }
+    package static func votes(in poll: TupleID) -> String { "/posts/\(poll)/votes" }
+    package static func pictures(of post: TupleID) -> String { "/posts/\(post)/pictures" }
     package static func event(_ id: TupleID) -> String { "/events/\(id)" }
 
     package static func group(_ id: GroupID) -> String { "/groups/\(PercentCoding.encode(id.text))" }

@@ -10,6 +10,8 @@ extension GatewayLimits {
     package static let postFormBytes = 2 * formBytes
     /// Bytes of a request with files from an app: a video and its thumbnail at their largest size, and the form around them.
     package static let uploadBytes = VideoLimits.bytes + PictureFile.byteLimit + formBytes
+    /// The chosen files of a form. Each stays open until the request ends.
+    package static let filesPerForm = 200
 }
 
 /// A file that was sent with a form, and is stored on the disk.
@@ -60,11 +62,13 @@ private struct FormWithFiles {
     private var reader: MultipartReader
     private let request: UploadSpace.Request?
     private var texts: [(name: String, content: [UInt8])] = []
-    private(set) var files: [String: UploadedFile] = [:]
-    /// The name of the file that is arriving; nil while a text is.
-    private var file: String?
+    private var uploads: [(name: String, file: UploadedFile)] = []
+    /// Whether the part that is arriving is a file.
+    private var isInFile = false
     private var textBytes = 0
     private var nameBytes = 0
+
+    var files: [String: [UploadedFile]] { Dictionary(uploads.map { ($0.name, [$0.file]) }, uniquingKeysWith: +) }
 
     /// The texts are copied once.
     var memoryBytes: Int { 2 * textBytes + nameBytes }
@@ -81,14 +85,14 @@ private struct FormWithFiles {
             switch event {
             case .part(let part):
                 nameBytes += part.name.utf8.count + (part.fileName?.utf8.count ?? 0)
-                file = part.fileName == nil ? nil : part.name
+                isInFile = part.fileName != nil
                 if let name = part.fileName {
-                    files[part.name] = UploadedFile(fileName: name, request: request)
+                    uploads.append((part.name, UploadedFile(fileName: name, request: request)))
                 } else {
                     texts.append((part.name, []))
                 }
             case .content(let content):
-                if let file { try add(content, to: file) } else { try addText(content) }
+                if isInFile { try addToFile(content) } else { try addText(content) }
             }
         }
     }
@@ -102,20 +106,20 @@ private struct FormWithFiles {
         texts[texts.count - 1].content += content
     }
 
-    private mutating func add(_ content: ArraySlice<UInt8>, to name: String) throws {
-        if let known = files[name]?.beginning.count, known < PDFFiles.headerBytes {
-            files[name]?.beginning += content.prefix(PDFFiles.headerBytes - known)
+    private mutating func addToFile(_ content: ArraySlice<UInt8>) throws {
+        var file = uploads[uploads.count - 1].file
+        defer { uploads[uploads.count - 1].file = file }
+        file.beginning += content.prefix(PDFFiles.headerBytes - file.beginning.count)
+        if file.isEmpty {
+            guard uploads.count(where: { !$0.file.isEmpty }) < GatewayLimits.filesPerForm else {
+                throw APIError(.contentTooLarge, "too-large", "a form has at most \(GatewayLimits.filesPerForm) files")
+            }
+            file.content = try request?.file()
         }
-        guard let request, let file = files[name] else {
-            files[name]?.isEmpty = false
-            return
-        }
-        if file.isEmpty { files[name]?.content = try request.file() }
-        files[name]?.isEmpty = false
-        guard let kept = files[name]?.content else { return }
-        let limit = files[name]?.isVideoOrSound == true ? VideoLimits.bytes : PictureFile.byteLimit
-        guard kept.byteCount + content.count <= limit else {
-            files[name]?.content = nil
+        file.isEmpty = false
+        guard let request, let kept = file.content else { return }
+        guard kept.byteCount + content.count <= (file.isVideoOrSound ? VideoLimits.bytes : PictureFile.byteLimit) else {
+            file.content = nil
             return
         }
         try request.append(content, to: kept)

@@ -11,17 +11,20 @@ package struct Parameters: Sendable {
     package private(set) var values: [(name: String, value: String)]
     package private(set) var files: [String: Multipart.Part] = [:]
     /// Files that were written to the disk while the form was read.
-    package let uploads: [String: UploadedFile]
+    package let allUploads: [String: [UploadedFile]]
     /// The names of lists and objects that were sent empty.
     private var emptied: Set<String> = []
     /// The names of members that were sent as `null`. For most members, this means the same as leaving them out.
     private var nulls: Set<String> = []
 
     /// Takes the values of a form that was already read.
-    package init(_ values: [(name: String, value: String)], uploads: [String: UploadedFile] = [:]) {
+    package init(_ values: [(name: String, value: String)], uploads: [String: [UploadedFile]] = [:]) {
         self.values = values
-        self.uploads = uploads
+        allUploads = uploads
     }
+
+    /// The last file of each field.
+    package var uploads: [String: UploadedFile] { allUploads.compactMapValues(\.last) }
 
     package static func read(_ context: RequestContext, upTo limit: Int = GatewayLimits.formBytes) async throws
         -> Parameters

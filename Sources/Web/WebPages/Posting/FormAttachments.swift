@@ -33,6 +33,8 @@ extension ShownPicture {
 struct FormAttachments: PagePart {
     /// How long a form waits for the conversion of its video.
     private static let conversionWait = Duration.seconds(8)
+    /// A page has only the first few fields. Its script adds the others.
+    private static let fieldNumbers = 1...BlogLimits.picturesPerClubPost
     private static let expiredAttachment = BlogError(.notFound, "An attachment has expired. Choose it again.")
 
     let parts: PageParts
@@ -49,20 +51,33 @@ struct FormAttachments: PagePart {
         var (pictures, problems) = try await uploadedEarlier(form, suffix: suffix, of: user, isConfirmed: isConfirmed)
         var descriptions = Self.descriptions(form, suffix: suffix)
         var refusals: [Int: Phrase] = [:]
-        for index in 1...BlogLimits.picturesPerPost {
-            guard let sent = form.uploads["picture\(index)\(suffix)"], !sent.fileName.isEmpty else { continue }
-            do {
-                let description = descriptions[index] ?? ""
-                let image = try await self.pictures.upload(
-                    sent, description: description, takesPDF: true, as: user, limits)
-                pictures.append(try await picture(image.id, of: user, waiting: Self.conversionWait))
-                descriptions[index] = nil
-            } catch let problem as BlogError where problem.kind != .signedOut {
-                refusals[index] = problem.phrase
-            } catch let error as APIError where error.status == .tooManyRequests {
-                refusals[index] = Language.waiting(error)
+        let chosen = Self.fieldNumbers.flatMap { index in
+            let files = (form.allUploads["picture\(index)\(suffix)"] ?? []).filter { !$0.fileName.isEmpty }
+            return files.enumerated().map { (index: index, file: $1, isFirst: $0 == 0, isAlone: files.count == 1) }
+        }
+        let (most, room) = (BlogLimits.picturesPerClubPost, max(0, BlogLimits.picturesPerClubPost - pictures.count))
+        for (index, file, isFirst, isAlone) in chosen.prefix(room) {
+            func refuse(_ reason: Phrase) {
+                refusals[index] = reason
+                problems.append(Self.problem(reason, withFile: file, at: isAlone ? index : nil))
             }
-            if let refusal = refusals[index] { problems.append(Self.problem(refusal, withFile: sent, at: index)) }
+            do {
+                // A field's description is for its first file.
+                let description = isFirst ? descriptions[index] ?? "" : ""
+                let image = try await self.pictures.upload(
+                    file, description: description, takesPDF: true, as: user, limits)
+                pictures.append(try await picture(image.id, of: user, waiting: Self.conversionWait))
+                if isFirst { descriptions[index] = nil }
+            } catch let problem as BlogError where problem.kind != .signedOut {
+                refuse(problem.phrase)
+            } catch let error as APIError where error.status == .tooManyRequests {
+                // The other files would get the same refusal.
+                refuse(Language.waiting(error))
+                break
+            }
+        }
+        if chosen.count > room {
+            problems.append(Phrase("A post has at most \(most) attachments. Files left out: \(chosen.count - room)."))
         }
         return (pictures, problems, descriptions, refusals)
     }
@@ -86,14 +101,16 @@ struct FormAttachments: PagePart {
         return problems
     }
 
-    private static func problem(_ phrase: Phrase, withFile file: UploadedFile, at index: Int) -> Phrase {
+    /// - Parameter index: nil if the file's field has several.
+    private static func problem(_ phrase: Phrase, withFile file: UploadedFile, at index: Int?) -> Phrase {
+        guard let index else { return Phrase("File \(file.fileName.clipped(to: 60)): \(phrase)") }
         let isPicture = file.fileName.lowercased().contains(#/\.(jpe?g|png|gif|webp|hei[cf]|avif)$/#)
         return isPicture ? Phrase("Picture \(index): \(phrase)") : Phrase("File \(index): \(phrase)")
     }
 
     /// The typed descriptions, by the numbers of their fields.
     static func descriptions(_ form: Parameters, suffix: String = "") -> [Int: String] {
-        (1...BlogLimits.picturesPerPost).reduce(into: [:]) { descriptions, index in
+        fieldNumbers.reduce(into: [:]) { descriptions, index in
             if let text = form["description\(index)\(suffix)"], !text.isEmpty { descriptions[index] = text }
         }
     }
@@ -106,7 +123,7 @@ struct FormAttachments: PagePart {
     {
         var (pictures, problems): ([EnteredPicture], [Phrase]) = ([], [])
         // An edit may have a full set of old files and one of new files. The microblog then names the limit.
-        for text in form.all("media\(suffix)").prefix(2 * BlogLimits.picturesPerPost) {
+        for text in form.all("media\(suffix)").prefix(2 * BlogLimits.picturesPerClubPost) {
             do {
                 var picture = try await picture(TupleID(text) ?? .zero, of: user, waiting: Self.conversionWait)
                 if let typed = form["about\(text)"]?.replacing("\r\n", with: "\n"), typed != picture.image.description {

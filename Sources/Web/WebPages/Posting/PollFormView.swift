@@ -4,9 +4,10 @@ import Microblog
 
 /// The poll that the user typed into the post form. It may be empty.
 struct PollDraft: Sendable {
-    var options = [String](repeating: "", count: Poll.optionCount.upperBound)
-    var seconds = 86_400
+    var options = [String](repeating: "", count: Poll.clubOptionCount.upperBound)
+    var seconds = 604_800
     var isMultiple = false
+    var showsNames = false
 
     init() {}
 
@@ -14,16 +15,24 @@ struct PollDraft: Sendable {
         options = options.indices.map { form["option\($0 + 1)"] ?? "" }
         seconds = form["duration"].flatMap { Int($0) } ?? seconds
         isMultiple = form.flag("several")
+        showsNames = form.flag("names")
     }
 
     var isEmpty: Bool { options.allSatisfy { $0.allSatisfy(\.isWhitespace) } }
 
-    /// The fields that distinguish one form from another.
-    var fields: [String] { isEmpty ? [] : options + [String(seconds), String(isMultiple)] }
+    /// The fields that distinguish one form from another. Servers of all versions compute the same for a secret poll with four options.
+    var fields: [String] {
+        guard !isEmpty else { return [] }
+        let usual = Poll.optionCount.upperBound
+        return options.prefix(usual)
+            + [String(seconds), String(isMultiple), showsNames ? "names" : nil].compactMap { $0 }
+            + options.dropFirst(usual).filter { !$0.isEmpty }.map { "option \($0)" }
+    }
 
     /// - Throws: the problem with the poll, in words for the user.
     func poll(from now: WallTime) throws -> Poll? {
-        isEmpty ? nil : try Poll(options: options, isMultiple: isMultiple, lasting: seconds, from: now)
+        guard !isEmpty else { return nil }
+        return try Poll(options: options, isMultiple: isMultiple, showsNames: showsNames, lasting: seconds, from: now)
     }
 }
 
@@ -38,6 +47,7 @@ struct PollFormView: Encodable, Sendable {
     var options: [Option]
     var durations: [Choice]
     var isMultiple: Bool
+    var showsNames: Bool
     var isOpen: Bool
 
     init(_ draft: PollDraft, _ say: Language) {
@@ -48,6 +58,7 @@ struct PollFormView: Encodable, Sendable {
         ]
         durations = known.map { Choice(value: String($0), label: $1, isChosen: $0 == draft.seconds) }
         isMultiple = draft.isMultiple
+        showsNames = draft.showsNames
         isOpen = !draft.isEmpty
     }
 }

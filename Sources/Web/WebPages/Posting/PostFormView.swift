@@ -32,7 +32,7 @@ package struct PostFormView: Encodable, Sendable {
                 let stored = part?.pictures.map(\.view) ?? []
                 return Part(
                     number: number, text: part?.text ?? "", stored: stored,
-                    hasRoom: stored.count < BlogLimits.picturesPerPost,
+                    hasRoom: stored.count < BlogLimits.picturesPerClubPost,
                     description: part?.descriptions.min { $0.key < $1.key }?.value ?? "",
                     refusal: part?.refusals.min { $0.key < $1.key }?.value)
             }
@@ -105,7 +105,7 @@ package struct PostFormView: Encodable, Sendable {
     let takesVideo: Bool
     let videoBytes = VideoLimits.bytes
     let videoLimit = "\(VideoLimits.bytes >> 20) MB"
-    let attachmentLimit = BlogLimits.picturesPerPost
+    let attachmentLimit = BlogLimits.picturesPerClubPost
     let descriptionLimit = BlogLimits.pictureDescriptionLength
     let pictureFormats: String
     let pictureBytes = PictureFile.byteLimit
@@ -254,7 +254,7 @@ struct PictureView: Encodable, Sendable {
     var fileName: String?
 }
 
-/// A field in which people choose a picture, and one for its description.
+/// A field in which people choose pictures, and one for the description of the first.
 struct PictureField: Encodable, Sendable {
     var number: Int
     /// The description that the user typed before, for a picture that was refused.
@@ -269,7 +269,8 @@ struct PictureField: Encodable, Sendable {
         -> [PictureField]
     {
         let used = Set(descriptions.keys).union(refusals.keys).sorted()
-        return (1...BlogLimits.picturesPerPost).dropLast(stored).map { number in
+        let count = max(1, BlogLimits.picturesPerPost - stored, stored == 0 ? used.last ?? 0 : used.count)
+        return (1...count).map { number in
             let former = stored == 0 ? number : used.dropFirst(number - 1).first
             return PictureField(
                 number: number, description: former.flatMap { descriptions[$0] } ?? "",

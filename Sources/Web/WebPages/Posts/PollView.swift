@@ -16,6 +16,8 @@ struct PollView {
     private let emoji: [CustomEmoji]
     private let now: WallTime
     private let say: Language
+    /// The page with the voters' names; nil for a secret poll.
+    private let voters: String?
     private let form: (action: String, fields: PostFormFields)?
 
     /// - Parameter fields: nil if the reader is not signed in.
@@ -28,6 +30,7 @@ struct PollView {
         self.language = language == say.code ? nil : language
         self.now = now
         self.say = say
+        voters = if case .poll(let poll) = results.question, poll.showsNames { PagePath.votes(in: post) } else { nil }
         let mayVote = results.isOpenToReader && !results.isOver(at: now)
         form = mayVote ? fields.map { ("/posts/\(post)/vote", $0) } : nil
     }
@@ -43,9 +46,13 @@ struct PollView {
         let options: [HTML] = poll.options.enumerated().map { number, option in
             "<label><input \(kind) name=\"choice\" value=\"\(number)\"> \(name(option))</label>"
         }
+        let legend = [
+            poll.isMultiple ? say("Choose one or more") : say("Choose one"),
+            voters == nil ? nil : say("Readers of this poll see your name with your vote."),
+        ]
         return """
             <form class="poll"\(attribute(say.code)) method="post" action="\(form.action)"><fieldset>\
-            <legend class="quiet">\(poll.isMultiple ? say("Choose one or more") : say("Choose one"))</legend>\(options.joined())\
+            <legend class="quiet">\(legend.compactMap { $0 }.joined(separator: " · "))</legend>\(options.joined())\
             </fieldset>\(form.fields.html)<button class="button small plain" type="submit">\(say("Vote"))</button>\
             <p class="quiet">\(figures)</p></form>
 
@@ -69,9 +76,11 @@ struct PollView {
 
     private var figures: HTML {
         let isSecret = results.votes(at: now) == nil
-        let parts = [
+        let parts: [HTML?] = [
             HTML(text: say("\(results.voters) voters")), results.question.hasEnd ? end : nil,
-            isSecret ? HTML(text: say("results are shown at the end")) : nil,
+            isSecret
+                ? HTML(text: say("results are shown at the end"))
+                : voters.map { "<a href=\"\($0)\">\(say("See who voted"))</a>" },
         ]
         return parts.compactMap { $0 }.joined(separator: " · ")
     }

@@ -7,13 +7,19 @@ import RichText
 
 /// The pictures, videos, sounds and other files of a post.
 extension PostView {
+    /// Lists show so many pictures, and the last says how many follow: see `.of-many` in starling.css.
+    private static let picturesInList = 6
+
     var gallery: HTML {
         guard !pictures.isEmpty else { return "" }
         let images = pictures.filter { $0.kind.isPicture }
+        let tiles = images.enumerated().map { place, picture in
+            image(picture, followedBy: place + 1 == Self.picturesInList ? images.count - Self.picturesInList : 0)
+        }
         var html: HTML =
             images.isEmpty
             ? ""
-            : "<div class=\"pictures of-\(images.count > 4 ? "many" : String(images.count))\">\(images.map(image).joined())</div>\n"
+            : "<div class=\"pictures of-\(images.count > 4 ? "many" : String(images.count))\">\(tiles.joined())</div>\n"
         html += pictures.filter { !$0.kind.isPicture }.map(figure).joined()
         guard coversPictures else { return html }
         let label =
@@ -22,10 +28,11 @@ extension PostView {
             "<details class=\"warned\"><summary\(pageLanguage)><img src=\"\(pictures[0].blurredURL)\" alt=\"\" loading=\"lazy\">\(label)</summary>\(html)</details>"
     }
 
-    private func image(_ picture: Picture) -> HTML {
+    private func image(_ picture: Picture, followedBy further: Int) -> HTML {
+        let more: HTML = further > 0 ? " data-more=\"+\(further)\"" : ""
         let description = picture.description ?? say("Picture without a description")
         return """
-            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.hasSize ? "" : " unsized")\(picture.description == nil ? "" : " described")" href="\(picture.url)"><img src="\(picture.smallURL)" alt="\(description)"\
+            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.hasSize ? "" : " unsized")\(picture.description == nil ? "" : " described")" href="\(picture.url)"\(more)><img src="\(picture.smallURL)" alt="\(description)"\
             \(picture.description == nil ? pageLanguage : "") width="\(picture.width)" height="\(picture.height)" loading="lazy"></a>
             """
     }

@@ -1,10 +1,11 @@
+import HTMLTemplates
 import HTTPServer
 import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
 
-/// The form by which people vote in a poll.
+/// The form by which people vote in a poll, and the names of its voters.
 struct PollRoutes: PageArea {
     let parts: PageParts
 
@@ -18,5 +19,46 @@ struct PollRoutes: PageArea {
                 return FlashMessage(isPoll ? say("Your vote has been counted.") : say("Your answer is saved."))
             }
         }
+        viewers.onPage(&routes, "/posts/:id/votes", needs: .user) { try await votes($0, $1, $2) }
     }
+
+    private func votes(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
+        let status = try await timelines.status(try context.postID(), for: user.reader)
+        guard let poll = status.original.post.details.poll, poll.showsNames else {
+            throw BlogError(.notFound, "This post has no poll that shows names.")
+        }
+        let (path, say) = (PagePath.votes(in: status.original.id), viewer.say)
+        let options = zip(poll.options, posts.voters(in: status, for: user) ?? []).map { option, accounts in
+            VotesView.Option(
+                text: option, count: say.number(accounts.count), isEmpty: accounts.isEmpty,
+                people: accounts.map {
+                    .init(
+                        name: $0.plainName, handle: $0.name.text,
+                        url: PagePath.person($0.name) ?? PagePath.id(ofPerson: $0.name))
+                })
+        }
+        let view = VotesView(
+            frame: await frames.frame(say("Poll"), at: path, viewer),
+            html: PostView(status, clock, back: path, viewer: viewer, in: nil, as: .thread).html, options: options)
+        return .page(view, template: "votes")
+    }
+}
+
+private struct VotesView: FramedView {
+    struct Voter: Encodable, Sendable {
+        var name: String
+        var handle: String
+        var url: String
+    }
+
+    struct Option: Encodable, Sendable {
+        var text: String
+        var count: String
+        var isEmpty: Bool
+        var people: [Voter]
+    }
+
+    var frame: Frame
+    var html: HTML
+    var options: [Option]
 }

@@ -23,6 +23,10 @@ struct PostPeoplePages: PageArea {
                 routes.on(.get, path + kind.rawValue) { try await people(kind, $0) }
             }
         }
+        // Apps link here for the pictures that they do not get. Their browser may have no session yet.
+        viewers.onPage(&routes, "/posts/:id/pictures", needs: .user) { context, _, user in
+            .redirect(PagePath.status(try await timelines.status(try context.postID(), for: user.reader)))
+        }
         // The page's script copies the address itself.
         routes.on(.post, "/posts/:id/link") { context in
             try await forms.pressed(context, at: context.postAnchor) { user, _, say in

@@ -113,7 +113,10 @@ struct NewsEntry {
         let details = post.details
         guard details.warning.isEmpty else { return say("Content warning: \(post.shownWarning)") }
         let text = details.poll == nil ? post.shownText : details.message(post.shownText)
-        let files = details.attachments.map { file in
+        // An album is one line.
+        let photos = details.attachments.count { $0.kind == .image }
+        let album = photos > BlogLimits.picturesPerPost ? ["🖼 " + say("\(photos) pictures")] : []
+        let files = details.attachments.filter { album.isEmpty || $0.kind != .image }.map { file in
             let kind =
                 switch file.kind {
                 case .image: "🖼 " + say("Photo")
@@ -123,6 +126,6 @@ struct NewsEntry {
                 }
             return file.description.isEmpty ? kind : "\(kind): \(file.description.clipped(to: 200))"
         }
-        return ([text].filter { !$0.isEmpty } + files).joined(separator: "\n")
+        return ([text].filter { !$0.isEmpty } + album + files).joined(separator: "\n")
     }
 }

@@ -38,24 +38,40 @@ const setFile = (input, file, ...thumbnail) => {
   input.files = list.files;
   slot.hidden = !file;
   slot.querySelector(".thumbnail").replaceChildren(...thumbnail);
-  slot.querySelector(".upload").replaceChildren();
   changed(input.form);
   input.form.dispatchEvent(new Event("change"));
+};
+
+// The progress of each form's current uploads.
+const batches = new WeakMap();
+const showProgress = (form) => {
+  const [batch, line] = [batches.get(form), form.querySelector(".upload")];
+  const open = batch.filter(({ isDone }) => !isDone);
+  if (!open[0]) {
+    batches.set(form, []);
+    return line.replaceChildren();
+  }
+  const isConverting = open.every(({ share }) => share === undefined);
+  const words = isConverting ? say("Converting…") : batch[1] ? say("Uploading {1} of {2}…", batch.length - open.length + 1, batch.length) : say("Uploading…");
+  // Screen readers would read the same text again.
+  if (line.textContent !== words) line.replaceChildren(make("progress", { ariaLabel: words }), words);
+  if (!isConverting) line.firstChild.value = 1 - open.reduce((rest, { share = 1 }) => rest + 1 - share, 0) / batch.length;
 };
 
 const startUpload = (input) => {
   const { form, files: [file], parentNode: slot } = input;
   const [known, token] = [uploads.get(input), form.elements.token.value];
   if (known && known.token === token && Date.now() < known.end) return known.result;
-  const [stop, line] = [new AbortController(), slot.querySelector(".upload")];
-  const bar = make("progress", { value: 0, ariaLabel: say("Uploading…") });
-  line.replaceChildren(bar, bar.ariaLabel);
-  const result = upload(file, token, stop.signal, (share) => {
-    if (share >= 0) bar.value = share;
-    else line.replaceChildren(make("progress", { ariaLabel: say("Converting…") }), say("Converting…"));
-  }).then((state) => {
+  const [stop, progress] = [new AbortController(), { share: 0 }];
+  const note = (news) => {
+    Object.assign(progress, news);
+    showProgress(form);
+  };
+  batches.get(form).push(progress);
+  showProgress(form);
+  const result = upload(file, token, stop.signal, (share) => note({ share })).then((state) => {
+    note({ isDone: true });
     if (stop.signal.aborted) return { problem: true };
-    line.replaceChildren();
     if (!state.id) uploads.delete(input);
     if (state.thumbnail) slot.querySelector(".thumbnail:empty")?.append(make("img", { src: state.thumbnail, alt: "" }));
     if (state.problem) {
@@ -79,13 +95,13 @@ export const withUploads = async (form) => {
     data.delete(input.name);
     data.delete(descriptionOf(input).name);
   }
-  // If one upload failed, all files go with the form, so that they keep their order.
-  if (!states.every(({ id }) => id)) return data;
-  inputs.forEach((input, number) => {
+  // If an upload failed, that file and the later ones go with the form, so that they keep their order.
+  const failed = states.findIndex(({ id }) => !id);
+  inputs.slice(0, failed < 0 ? undefined : failed).forEach((input, number) => {
     const [{ id }, { name, value }] = [states[number], descriptionOf(input)];
     data.delete(input.name);
     data.delete(name);
-    data.append(input.name.replace(/^picture\d/, "media"), id);
+    data.append(input.name.replace(/^picture\d+/, "media"), id);
     data.set(`about${id}`, value);
   });
   return data;
@@ -120,23 +136,30 @@ const objection = (input, file) => {
 };
 
 const addFile = async (form, tray, original) => {
-  const most = Number(filesPanel(form).dataset.count);
-  const input = fileFields(tray).find(({ files }) => !files[0]);
-  if (!input || countAttached(tray) >= most) return refuse(form, original, say("A post has at most {1} attachments.", most));
+  const input = freeField(tray);
   const [file, ...thumbnail] = await readPicture(input, original);
   const reason = objection(input, file);
   if (reason) return refuse(form, original, reason);
   setFile(input, file, ...thumbnail);
-  startUpload(input);
 };
 
 // Adds files to the post to which an element belongs.
-const addFiles = (element, files) => {
-  const [form, tray] = [element.closest("form"), trayOf(element)];
+const addFiles = (element, list) => {
+  const [form, tray, files] = [element.closest("form"), trayOf(element), [...list]];
+  const most = Number(filesPanel(form).dataset.count);
   tell(form);
   for (const refusal of all(".problems", tray)) refusal.remove();
   form.classList.add("open");
-  for (const file of files) adding = adding.then(() => addFile(form, tray, file)).catch((error) => refuse(form, file, error.message));
+  adding = adding.then(async () => {
+    const former = chosenFields(tray);
+    while (files[0] && countAttached(tray) < most) {
+      const file = files.shift();
+      await addFile(form, tray, file).catch((error) => refuse(form, file, error.message));
+    }
+    if (files[0]) form.querySelector(".sending").append(say("A post has at most {1} attachments. Files left out: {2}.", most, files.length));
+    // The uploads begin together, so that their progress counts to its real end.
+    for (const input of chosenFields(tray)) if (!former.includes(input)) startUpload(input);
+  }).catch((error) => tell(form, error.message));
 };
 
 const removeButton = (tray, number, remove) => {
@@ -156,9 +179,9 @@ const prepareSlot = (input, number) => {
   line.replaceWith(make("span", { className: "thumbnail" }), box, removeButton(trayOf(input), number, () => {
     box.value = "";
     setFile(input, null);
-  }), make("div", { className: "upload", role: "status" }));
+  }));
   Object.assign(slot, { className: "attached", hidden: true });
-  Object.assign(input, { multiple: true, hidden: true });
+  Object.assign(input, { hidden: true });
   const takeChosen = () => {
     const files = [...input.files];
     setFile(input, null);
@@ -167,6 +190,29 @@ const prepareSlot = (input, number) => {
   input.addEventListener("change", takeChosen);
   // The user may have chosen a file before this script was loaded.
   if (input.files[0]) takeChosen();
+};
+
+// The first slot of each tray, as the page had it.
+const blankSlots = new WeakMap();
+const addSlot = (tray) => {
+  const [slot, fields] = [blankSlots.get(tray).cloneNode(true), fileFields(tray)];
+  const number = fields.length + 1;
+  for (const field of slot.children) {
+    Object.assign(field, { value: "", ariaInvalid: null });
+    for (const key of ["id", "name"]) field[key] &&= field[key].replace("1", number);
+    field.ariaLabel = field.ariaLabel.replace(/ 1$/, ` ${number}`);
+  }
+  fields.at(-1).parentNode.after(slot);
+  prepareSlot(slot.firstElementChild, all(".attached", tray).length + 1);
+  return slot.firstElementChild;
+};
+const freeField = (tray) => fileFields(tray).find(({ files }) => !files[0]) || addSlot(tray);
+
+// Makes the slot to which a draft's field belongs.
+export const provideSlot = (form, name) => {
+  const [, number, part = ""] = name.match(/^(?:picture|description)(\d\d?)(-\d+)?$/) || [];
+  const first = number && form.elements[`picture1${part}`];
+  while (first && fileFields(trayOf(first)).length < number) addSlot(trayOf(first));
 };
 
 const prepareTray = (tray) => {
@@ -178,12 +224,14 @@ const prepareTray = (tray) => {
       changed(tray.closest("form"));
     }));
   });
+  blankSlots.set(tray, tray.querySelector(".slot").cloneNode(true));
   fileFields(tray).forEach((input, number) => prepareSlot(input, kept.length + number + 1));
+  tray.closest("form").addEventListener("input", () => tray.classList.toggle("many", countAttached(tray) > 4));
 };
 
-const chooseFile = (tray) => fileFields(tray).find(({ files }) => !files[0])?.click();
+const chooseFile = (tray) => freeField(tray).click();
 
-// A later post of a thread comes with one field for files. It gets as many as the first post, and a button for them.
+// A later post of a thread gets the limits of the first post, and a button for its files.
 const preparePart = (tray, icon) => {
   const [[input], first] = [fileFields(tray), filesPanel(tray.closest("form"))];
   const button = make("button", { type: "button", className: "tool", ariaLabel: input.ariaLabel, title: input.ariaLabel }, icon.cloneNode(true));
@@ -191,11 +239,6 @@ const preparePart = (tray, icon) => {
   tray.before(button);
   input.accept = first.dataset.types;
   input.dataset.most = first.dataset.most;
-  for (let number = 2; number <= Number(first.dataset.count); number += 1) {
-    const slot = input.parentNode.cloneNode(true);
-    for (const field of slot.children) Object.assign(field, { name: field.name.replace("1", number), value: "" });
-    tray.append(slot);
-  }
 };
 
 // Lets the user choose, drop or paste files, each with its description beside it.
@@ -207,6 +250,8 @@ export const prepareAttachments = (form) => {
   button.dataset.attach = "";
   hint.hidden = true;
   tool.replaceWith(button);
+  batches.set(form, []);
+  form.querySelector(".sending").before(make("div", { className: "upload", role: "status" }));
   button.addEventListener("click", () => {
     // People whose chooser offers no videos must learn why.
     hint.hidden = Boolean(hint.parentNode.dataset.video);

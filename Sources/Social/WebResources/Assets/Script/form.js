@@ -3,7 +3,7 @@ import { forget, gist, hasNoDraft, isPicture, keep, keepPictures, keptPictures, 
 import { write } from "./compose.js";
 import { carried, ownServers } from "./arrival.js";
 import { showLimit } from "./counter.js";
-import { prepareAttachments, restoreFile } from "./attachments.js";
+import { prepareAttachments, provideSlot, restoreFile } from "./attachments.js";
 import { openFilled, prepareTools } from "./tools.js";
 import { prepareEmoji, textBoxes } from "./names.js";
 import { prepareReaders } from "./readers.js";
@@ -16,6 +16,7 @@ const grow = (box) => {
 
 const fill = async (form, fields) => {
   for (const [name, value] of fields) {
+    provideSlot(form, name);
     const field = form.elements[name];
     // Hidden fields belong to the destination, such as the people of a conversation.
     if (!field || value.size || field.type === "hidden" && name !== "key") continue;

@@ -26,6 +26,21 @@ const transfer = (body, signal, report) => new Promise((done) => {
   watch(stall);
 });
 
+// Files are sent one after the other, because servers limit the uploads of one person. If no server answers, the files
+// that wait give up, too.
+let lastTransfer = null;
+const inTurn = async (body, signal, report) => {
+  const own = Promise.resolve(lastTransfer).then(async (former) => {
+    if (former?.isLost || signal.aborted) return { isLost: former?.isLost };
+    const state = await transfer(body, signal, report);
+    return { ...state, isLost: !state.status && !signal.aborted };
+  });
+  lastTransfer = own;
+  await own;
+  if (lastTransfer === own) lastTransfer = null;
+  return own;
+};
+
 const poll = async (id) => {
   try {
     const reply = await fetch(`${attachments}/${id}`, { cache: "no-store", signal: AbortSignal.timeout(15000) });
@@ -41,7 +56,7 @@ export const upload = async (file, token, signal, report) => {
   const body = new FormData();
   body.set("token", token);
   body.set("file", file);
-  let state = await transfer(body, signal, report);
+  let state = await inTurn(body, signal, report);
   if (state.id && !state.ready) report();
   while (state.id && !state.ready && !signal.aborted) [state] = await Promise.all([poll(state.id), pause(500)]);
   return state.id || [413, 422].includes(state.status) ? state : {};
