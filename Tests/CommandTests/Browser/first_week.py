@@ -10,7 +10,7 @@ import sys
 
 from playwright.sync_api import expect, sync_playwright
 
-from browsing import PASSWORD, PATIENCE, check_access, launch, say, set_up
+from browsing import PASSWORD, PATIENCE, app_of, check_access, launch, post, say, set_up
 
 SECRET, HERE, THERE = sys.argv[1:4]
 PHONE = {"width": 360, "height": 780}
@@ -142,6 +142,49 @@ def meet(ada, bob, cy):
     expect(ada.locator("main")).to_contain_text(re.compile("Coming.*bob.*Maybe.*cy", re.DOTALL))
 
 
+def return_to_home(ada, bob):
+    """A reader whose place is far down sees the next event on a phone, and also their groups on a desktop."""
+    app = app_of(HERE, "ada")
+    for number in range(8):
+        post(app, HERE, f"Note {number}.")
+    bob.goto("/home")
+    shown(bob, "Welcome!").scroll_into_view_if_needed()
+    bob.reload()
+    expect(shown(bob, "Welcome!")).to_be_in_viewport()
+    date = bob.locator(".dates").get_by_role("link", name="First training")
+    expect(date).to_be_in_viewport(ratio=1)
+    date.click(trial=True)
+    assert bob.locator(".dates").bounding_box()["height"] == 32
+    bob.set_viewport_size({"width": 1280, "height": 800})
+    expect(date).to_be_in_viewport(ratio=1)
+    expect(bob.get_by_role("list", name="Your groups").get_by_role("link", name="Racing crew")).to_be_in_viewport()
+    expect(bob.get_by_role("link", name="Lists")).to_have_count(0)
+    bob.locator(".you summary").press("Enter")
+    expect(bob.get_by_role("link", name="Lists")).to_be_in_viewport(ratio=1)
+    check_access(bob, "a club's Home on a desktop", within="header.site, .dates")
+    bob.set_viewport_size(PHONE)
+
+
+def watch_empty_group(ada, bob):
+    open_group(ada, "New group")
+    ada.get_by_label("Title of the group").fill("Cooks")
+    ada.get_by_label("Open group").check()
+    go(ada, "button", "Create")
+    open_group(bob, "Cooks")
+    go(bob, "button", "Join")
+    expect(bob.locator(".empty")).to_be_visible()
+    bob.locator("#message").fill("Half a thou")
+    open_group(ada, "Cooks")
+    say(ada, "Soup on Sunday")
+    expect(shown(bob, "Soup on Sunday")).to_be_visible()
+    expect(bob.locator(".empty, .fresh a:visible")).to_have_count(0)
+    expect(bob.locator("#message:focus")).to_have_value("Half a thou")
+    # Later posts would move the first, so they wait behind the strip.
+    say(ada, "And bread")
+    bob.get_by_role("link", name="1 new post").click()
+    expect(shown(bob, "And bread")).to_be_visible()
+
+
 def leave(ada, cy):
     cy.goto("/home")
     expect(shown(cy, "under the mat")).to_have_count(1)
@@ -170,4 +213,6 @@ with sync_playwright() as playwright:
     talk(rower, cox)
     meet(admin, rower, cox)
     leave(admin, cox)
+    return_to_home(admin, rower)
+    watch_empty_group(admin, rower)
 print("all is well")

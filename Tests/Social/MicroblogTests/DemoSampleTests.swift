@@ -50,6 +50,20 @@ struct DemoSampleTests {
         }
     }
 
+    @Test("The guest is in one conversation, whose messages are written once, even after an interruption")
+    func conversation() async throws {
+        try await running {
+            _ = try await blog.demoSample.write()
+            _ = try await test.raw(nil).takeAll(.strings(nil, nil, nil), from: BlogSpaces.posts, page: Page(limit: 1))
+            _ = try await blog.demoSample.write()
+            let guest = try #require(try await blog.demoAccounts.guest())
+            let conversations = try await blog.timelines.conversations(StatusPage(limit: 20), of: guest)
+            #expect(conversations.map { Set($0.people.map(\.name)) } == [["claire", "jonas", "mira"]])
+            let last = try #require(conversations.first).last
+            #expect(try await blog.timelines.context(of: last.id, for: guest.reader).ancestors.count == 6)
+        }
+    }
+
     @Test("The sample has threads, described pictures and a poll, from the last days")
     func sample() async throws {
         try await running {
