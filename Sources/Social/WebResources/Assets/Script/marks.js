@@ -2,7 +2,7 @@ import { all, make, parse, problem } from "./texts.js";
 import { tellTimes } from "./times.js";
 import { postpone, underWay } from "./actions.js";
 import { look } from "./lost.js";
-import { askPage, fits, goTo, postsOf } from "./renew.js";
+import { askPage, fits, goTo, postsOf, renewDates } from "./renew.js";
 import { showList, tellExtended } from "./paging.js";
 
 // Buttons on posts and people, and votes, update the page in place. The forms in this set got a response that does not
@@ -71,6 +71,7 @@ document.addEventListener("submit", async (event) => {
       renewed = parse(await own.text()).getElementById(post.id);
     }
     showFollowed(page, button);
+    renewDates(page);
     // A person who is now followed is no longer among the suggestions. Take the button from their own page, so that the
     // follow can be undone.
     const person = !post && !renewed && said && button.closest("li")?.querySelector("a");

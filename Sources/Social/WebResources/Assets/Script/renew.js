@@ -37,6 +37,13 @@ export const dropRepeats = (kept = []) => {
   }
 };
 
+// A new event, or the reader's answer, changes the next dates in a club's frame. The line of a phone neither comes
+// nor goes, because that would move the posts.
+export const renewDates = (page) => {
+  const [old, now] = [document.querySelector(".dates:not(:focus-within)"), page.querySelector(".dates")];
+  if (old && now) old.replaceChildren(...now.children);
+};
+
 // Updates the list from a freshly loaded page. Existing items stay as they are, and so does the form in which the user
 // writes. Returns the new posts.
 export const renew = (page) => {
@@ -71,9 +78,7 @@ export const renew = (page) => {
   if (form && empty) empty.replaceWith(form);
   here.replaceChildren(...there.childNodes);
   if (list) dropRepeats();
-  // The new posts may be events.
-  const dates = page.querySelector(".dates");
-  if (dates) document.querySelector(".dates:not(:focus-within)")?.replaceWith(dates);
+  renewDates(page);
   tellTimes();
   return added;
 };
