@@ -10,6 +10,9 @@ static const unsigned char file_arrival_js[] = {
 static const unsigned char file_attachments_js[] = {
 #embed "Assets/Script/attachments.js"
 };
+static const unsigned char file_chat_js[] = {
+#embed "Assets/Script/chat.js"
+};
 static const unsigned char file_cluster_js[] = {
 #embed "Assets/Script/cluster.js"
 };
@@ -60,6 +63,9 @@ static const unsigned char file_names_js[] = {
 };
 static const unsigned char file_once_js[] = {
 #embed "Assets/Script/once.js"
+};
+static const unsigned char file_outbox_js[] = {
+#embed "Assets/Script/outbox.js"
 };
 static const unsigned char file_paging_js[] = {
 #embed "Assets/Script/paging.js"
@@ -120,6 +126,9 @@ static const unsigned char file_worker_js[] = {
 };
 static const unsigned char file_zone_js[] = {
 #embed "Assets/Script/zone.js"
+};
+static const unsigned char file_chat_css[] = {
+#embed "Assets/chat.css"
 };
 static const unsigned char file_club_css[] = {
 #embed "Assets/club.css"
@@ -228,6 +237,7 @@ const struct web_resource web_assets[] = {
     {"actions.js", file_actions_js, sizeof file_actions_js},
     {"arrival.js", file_arrival_js, sizeof file_arrival_js},
     {"attachments.js", file_attachments_js, sizeof file_attachments_js},
+    {"chat.js", file_chat_js, sizeof file_chat_js},
     {"cluster.js", file_cluster_js, sizeof file_cluster_js},
     {"compose.js", file_compose_js, sizeof file_compose_js},
     {"copy.js", file_copy_js, sizeof file_copy_js},
@@ -245,6 +255,7 @@ const struct web_resource web_assets[] = {
     {"menus.js", file_menus_js, sizeof file_menus_js},
     {"names.js", file_names_js, sizeof file_names_js},
     {"once.js", file_once_js, sizeof file_once_js},
+    {"outbox.js", file_outbox_js, sizeof file_outbox_js},
     {"paging.js", file_paging_js, sizeof file_paging_js},
     {"passkeys.js", file_passkeys_js, sizeof file_passkeys_js},
     {"pictures.js", file_pictures_js, sizeof file_pictures_js},
@@ -265,6 +276,7 @@ const struct web_resource web_assets[] = {
     {"uploads.js", file_uploads_js, sizeof file_uploads_js},
     {"worker.js", file_worker_js, sizeof file_worker_js},
     {"zone.js", file_zone_js, sizeof file_zone_js},
+    {"chat.css", file_chat_css, sizeof file_chat_css},
     {"club.css", file_club_css, sizeof file_club_css},
     {"composer.css", file_composer_css, sizeof file_composer_css},
     {"groups.css", file_groups_css, sizeof file_groups_css},

@@ -27,6 +27,13 @@ struct BrowserTests {
         }
     }
 
+    @Test("six people exchange 60 messages while the leader dies, and each sees all, once and in order")
+    func chat() async throws {
+        try await run("chat.py", servers: 3) { cluster in
+            cluster.names.map { "\($0),http://\(cluster.httpAddress($0)),\(cluster.pid($0) ?? 0)" }
+        }
+    }
+
     @Test("a passkey and an authenticator app are added at one server, and work once at another")
     func secondFactors() async throws {
         try await run("second_factors.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }

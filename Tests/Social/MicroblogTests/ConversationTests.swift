@@ -145,6 +145,26 @@ struct ConversationTests {
         }
     }
 
+    @Test("are not read with the page of notifications, and stay read behind hundreds of later ones")
+    func ownReadState() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
+            func unreadInMail() async -> Int {
+                await blog.notifications.unread.count(of: carol, only: .init(for: .mail), upTo: 999)
+            }
+            let first = try await say("@carol hello", test, as: bob)
+            let mention = try await blog.posts.post(.init(message: "@carol, look"), as: bob)
+            #expect(await blog.notifications.unread.count(of: carol, only: .init(for: .page), upTo: 9) == 1)
+            await blog.notifications.unread.readAll(upTo: NotificationID(mention), as: carol)
+            #expect(await unreadInMail() == 1)
+            var last = first
+            for number in 0..<510 { last = try await say("@carol \(number)", to: first, test, as: bob) }
+            let id = try #require(blog.timelines.conversation(with: first, of: carol))
+            try await blog.timelines.see(last.previous, inConversation: id, as: carol)
+            #expect(await unreadInMail() == 1)
+        }
+    }
+
     @Test("stay hidden after a user leaves them, despite new posts, until the user restores them")
     func left() async throws {
         try await TestMicroblog.use { test in

@@ -123,6 +123,19 @@ struct PushTests {
         }
     }
 
+    @Test("a private message is pushed with only its sender and its text")
+    func message() async throws {
+        let (receiver, device) = (try await Receiver.start(), PushDevice())
+        try await withPhones(receiver) { alice, bob in
+            _ = try await subscribe(alice, device)
+            let message = #"{"status":"@alice OK","visibility":"direct"}"#
+            #expect(try await bob.ask("POST", "/api/v1/statuses", message).status == 200)
+            try await eventually("it is pushed") { !receiver.requests.isEmpty }
+            let text = try device.read(try #require(receiver.requests.first))
+            #expect(text.hasSuffix(#""title":"bob","body":"OK"}"#), "\(text)")
+        }
+    }
+
     @Test("a notification is in the language of the app that asked for it")
     func language() async throws {
         let (receiver, device) = (try await Receiver.start(), PushDevice())

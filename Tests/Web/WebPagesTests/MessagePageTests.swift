@@ -44,9 +44,9 @@ struct MessagePageTests {
             #expect(form.contains(#"name="to" value="bob""#) && !form.contains(#"name="topic""#))
             #expect(form.contains(" autofocus "))
             let sent = try place(try await write("are you free tonight?", to: "bob", by: alice))
-            #expect(try await [badge("mail", of: bob), badge("news", of: bob)] == ["1", "1"])
-            let told = try await bob.get("/notifications").body
-            #expect(told.contains("wrote to you privately:") && told.contains("/messages/post/\(sent.post)"))
+            #expect(try await [badge("mail", of: bob), badge("news", of: bob)] == ["1", nil])
+            #expect(try await !bob.get("/notifications").body.contains("tonight"))
+            #expect(try await bob.application().ask("GET", "/api/v1/notifications").body.contains("tonight"))
 
             let list = try await bob.get("/messages").body
             #expect(list.contains(#"<li class="new">"#) && list.contains("<bdi>are you free tonight?</bdi>"), "\(list)")
@@ -122,6 +122,54 @@ struct MessagePageTests {
             // An app that does not say who may read the reply.
             let answer = #"{"status":"@alice hi","in_reply_to_id":"\#(sent.post)"}"#
             #expect(try await app.ask("POST", "/api/v1/statuses", answer).body.contains(#""visibility":"direct""#))
+        }
+    }
+
+    @Test("are read up to the last that a browser reports, and their page reaches back to the first unread one")
+    func seen() async throws {
+        try await withPeople { alice, bob, carol in
+            var posts: [String] = []
+            for number in 0..<30 { posts.append(try place(try await write("n\(number)", to: "bob", by: alice)).post) }
+            let path = try place(try await bob.get("/messages/post/\(posts[0])")).conversation
+            func open(_ query: String = "") async throws -> String {
+                let headers = ["Cookie": bob.cookie, "User-Agent": "Mozilla/5.0"]
+                return try await bob.client.get(path + query, headers: headers).body
+            }
+            func firstUnread() async throws -> String? {
+                try await open().firstMatch(of: #/(?s)<li id="unread">.*?id="post-(\d+)"/#).map { String($0.1) }
+            }
+            func report(_ post: String, by reader: TestBrowser) async throws -> Int {
+                try await reader.client.form(
+                    "\(path)/seen", [("post", post), ("token", try await reader.token())],
+                    headers: ["Cookie": reader.cookie]
+                ).status
+            }
+            #expect(try await bob.get("/messages").body.contains("\(path)#unread"))
+            #expect(try await [firstUnread(), firstUnread()] == [posts[0], posts[0]])
+            #expect(try await [report(posts[4], by: bob), report(posts[2], by: bob)] == [204, 204])
+            #expect(try await [report(posts[9], by: carol), report("soon", by: bob)] == [404, 400])
+            #expect(try await [firstUnread(), badge("mail", of: bob)] == [posts[5], "1"])
+            #expect(try await [open(), open("?since=\(posts[1])")].map { $0.contains(">n1</p>") } == [false, true])
+
+            let image = try #require(try await open().firstMatch(of: #/<noscript><img src="([^"]+)"/#)?.1)
+            let later = try place(try await write("later", to: "bob", by: alice)).post
+            #expect(try await bob.get(String(image)).status == 204)
+            #expect(try await firstUnread() == later)
+            // A report of a message that does not exist yet must not read the next ones.
+            #expect(try await report(String(Int64.max), by: bob) == 204)
+            let last = try place(try await write("last", to: "bob", by: alice)).post
+            #expect(try await firstUnread() == last)
+        }
+    }
+
+    @Test("lack the names of their recipients, but keep one with which the author addresses somebody")
+    func names() async throws {
+        try await withPeople { alice, _, _ in
+            for text in ["keys?", "@carol keys?"] {
+                let path = try place(try await write(text, to: "bob carol", by: alice)).conversation
+                let message = try await alice.get(path).body.firstMatch(of: #/<p class="message"[^>]*>(.*?)</p>/#)
+                #expect(message?.1.replacing(#/<[^>]+>/#, with: "") == text[...])
+            }
         }
     }
 

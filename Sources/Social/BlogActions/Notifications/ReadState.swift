@@ -11,7 +11,8 @@ struct ReadState {
     private let progress: ReadingProgress
     private let newestSeen: TupleID
     let seen: SeenMentions
-    /// All notifications up to this one are read, except for ordinary posts of groups. The page *Notifications* does not show those.
+    /// All notifications up to this one are read, except for private messages and ordinary posts of groups. The page
+    /// *Notifications* does not show those.
     let lastRead: NotificationID
 
     init?(of name: AccountName, in state: BlogIndex.State) {
@@ -30,6 +31,10 @@ struct ReadState {
     }
 
     func isRead(_ notification: BlogNotification) -> Bool {
+        if hasDirects, let post = notification.post, state.conversations.isMessage(notification) {
+            return state.conversations.isRead(post, by: name)
+                || state.reactions.hasReacted(person, to: post, after: notification.id.tuple)
+        }
         guard notification.id > lastRead || notification.kind == .groupPost else { return true }
         if case .announcement = notification.kind { return state.announcements.isRead(notification.id.tuple, by: name) }
         if notification.kind.has(.isNewPost) {
@@ -40,7 +45,6 @@ struct ReadState {
         }
         guard let post = notification.post, SeenMentions.kinds.contains(notification.kind) else { return false }
         return seen.contains(notification.id)
-            || hasDirects && state.conversations.unreadState(for: name).read.contains(post)
             || state.reactions.hasReacted(person, to: post, after: notification.id.tuple)
     }
 

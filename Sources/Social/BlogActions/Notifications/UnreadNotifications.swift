@@ -84,7 +84,7 @@ package struct UnreadNotifications: BlogService {
             guard let read = ReadState(of: user.name, in: state) else { return [] }
             return posts.compactMap { post in
                 state.notificationFeed.candidates(of: user.name, about: post, from: read.lastRead).first {
-                    SeenMentions.kinds.contains($0.kind) && !read.isRead($0)
+                    SeenMentions.kinds.contains($0.kind) && !state.conversations.isMessage($0) && !read.isRead($0)
                 }?.id
             }
         }

@@ -29,6 +29,11 @@ package struct Conversations {
     /// If those are all from the last month, one sender may have flooded the list. Then the news also has the last posts of other senders.
     private static let behindFlood = (posts: 20_000, perSender: 20, period: TimeSpan.days(30))
 
+    /// Whether a notification tells of a private message.
+    package func isMessage(_ notification: BlogNotification) -> Bool {
+        notification.kind == .mention && notification.post.flatMap { state.limited[$0] }?.visibility == .direct
+    }
+
     /// - Parameter id: nil for all conversations.
     package func countDirects(newerThan newest: TupleID, in id: UInt64?, for name: AccountName) -> Int {
         guard let person = state.person(name) else { return 0 }
@@ -39,6 +44,14 @@ package struct Conversations {
             return true
         }
         return count
+    }
+
+    /// Whether the user has read a direct post in its conversation, or has written there since.
+    package func isRead(_ post: TupleID, by name: AccountName) -> Bool {
+        guard let author = state.author(ofPost: post) else { return false }
+        var roots: [TupleID: TupleID] = [:]
+        return post <= unreadState(for: name).readUpTo[direct(post, by: author, for: name, &roots).conversation]
+            ?? .zero
     }
 
     package func unreadState(for name: AccountName) -> UnreadConversations {
@@ -55,12 +68,12 @@ package struct Conversations {
                 rest -= 1
                 return true
             }
-            var answered: Set<UInt64> = []
+            news.readUpTo = marks.mapValues { max($0.readUpTo, $0.removedUpTo) }
             func note(_ direct: Direct) -> Bool {
                 let mark = marks[direct.conversation] ?? ConversationMark(of: direct.conversation)
-                if direct.author == name { answered.insert(direct.conversation) }
-                let isMarked = direct.post <= max(mark.readUpTo, mark.removedUpTo)
-                if isMarked || answered.contains(direct.conversation) { news.read.insert(direct.post) }
+                if direct.author == name, direct.post > news.readUpTo[direct.conversation] ?? .zero {
+                    news.readUpTo[direct.conversation] = direct.post
+                }
                 let isLast = seen.insert(direct.conversation).inserted
                 if isLast, mark.isUnread(direct.post, isOwn: direct.author == name) { news.unread += 1 }
                 return true
@@ -100,14 +113,19 @@ package struct Conversations {
             rest = rest - 1
             last = post
             guard let sender = state.posts[post]?.author, admits(sender), isListed(post) else { return true }
-            let author = state.people.name(of: sender)
-            let others = (state.limited[post]?.audience ?? []).union([author]).subtracting([person.name]).sorted()
-            let conversation = Self.number(ofThread: state.threads.root(of: post, &roots), among: others)
-            if visit(Direct(post: post, author: author, others: others, conversation: conversation)) { return true }
+            if visit(direct(post, by: state.people.name(of: sender), for: person.name, &roots)) { return true }
             last = nil
             return false
         }
         return rest == 0 ? last : nil
+    }
+
+    private func direct(
+        _ post: TupleID, by author: AccountName, for reader: AccountName, _ roots: inout [TupleID: TupleID]
+    ) -> Direct {
+        let others = (state.limited[post]?.audience ?? []).union([author]).subtracting([reader]).sorted()
+        let conversation = Self.number(ofThread: state.threads.root(of: post, &roots), among: others)
+        return Direct(post: post, author: author, others: others, conversation: conversation)
     }
 
     package func conversationMark(_ id: UInt64, of name: AccountName) -> ConversationMark {

@@ -50,6 +50,11 @@ package struct NotificationFeed {
                 continue
             }
             let next = notification(person.notifications[position])
+            if kind == .mention {
+                var hearing = Hearing(of: kind)
+                hearing.isMessage = state.conversations.isMessage(next)
+                guard hearing.channels.contains(selection.channel) else { continue }
+            }
             guard isWanted(next) else { continue }
             let isConfirmed = (kind == .groupPost || kind == .groupNews) && shortcut?.confirms(at: position) == true
             if isConfirmed || isNotified(next), !body(next) { return }

@@ -9,7 +9,6 @@ package struct Channels: OptionSet, Sendable {
     package static let apps = Channels(rawValue: 1 << 1)
     /// `MailPace` says when.
     package static let mail = Channels(rawValue: 1 << 2)
-
 }
 
 /// Says whether a person hears of something, and by which channels. `NotificationFeed` asks this for pages, apps, push and mail.
@@ -27,6 +26,8 @@ package struct Hearing: Sendable {
     package var isFiltered = false
     /// Whether another notification, such as a mention, shows the same post.
     package var isRepeat = false
+    /// Whether it is a private message. Those have a page of their own.
+    package var isMessage = false
 
     package init(of kind: NotificationKind) { self.kind = kind }
 
@@ -42,6 +43,7 @@ package struct Hearing: Sendable {
                 .severed, .undelivered, .accountNotice, .moderationWarning, .addedToCollection, .collectionUpdate:
                 [.page, .apps]
             }
-        return isRepeat ? all.intersection(.mail) : all
+        if isRepeat { return all.intersection(.mail) }
+        return isMessage ? all.subtracting(.page) : all
     }
 }

@@ -17,8 +17,31 @@ package struct Conversation: Sendable, Identifiable {
     }
 }
 
+extension Status {
+    /// The same post without the names at the beginning of a private message, which only say to whom it goes.
+    package var withoutRecipients: Status {
+        guard case .post(var post) = content, post.visibility == .direct else { return self }
+        var (people, rest) = (post.mentioned + [account], post.message[...])
+        while rest.first == "@" {
+            let name = rest.dropFirst().prefix { !$0.isWhitespace }
+            let key = AccountName(name).key
+            // If a name comes again, the author addresses that person.
+            guard let person = people.first(where: { $0.name.key == key || $0.handle.key == key }) else { break }
+            people.removeAll { $0.name == person.name }
+            rest = rest[name.endIndex...].drop(while: \.isWhitespace)
+        }
+        if !rest.isEmpty || !post.details.attachments.isEmpty { post.message = String(rest) }
+        var status = self
+        status.content = .post(post)
+        return status
+    }
+}
+
 /// A conversation with a page of its posts.
 package struct ConversationPage: Sendable {
+    /// The maximum number of posts on a page that reaches back to an earlier one.
+    package static let longest = 200
+
     package var conversation: Conversation
     /// The oldest first.
     package var posts: [Status]
@@ -27,12 +50,15 @@ package struct ConversationPage: Sendable {
     package var first: TupleID
     /// Whether there are older posts.
     package var hasEarlier: Bool
+    /// The first post that the reader has not seen. It may be older than this page.
+    package var firstUnread: TupleID?
 
-    package init(conversation: Conversation, posts: [Status], first: TupleID, hasEarlier: Bool) {
+    package init(conversation: Conversation, posts: [Status], first: TupleID, hasEarlier: Bool, firstUnread: TupleID?) {
         self.conversation = conversation
         self.posts = posts
         self.first = first
         self.hasEarlier = hasEarlier
+        self.firstUnread = firstUnread
     }
 }
 

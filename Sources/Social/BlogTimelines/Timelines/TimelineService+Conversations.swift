@@ -62,18 +62,33 @@ extension TimelineService {
     }
 
     /// A conversation with some of its posts. It may be one that the user has removed from the list.
-    /// - Parameter last: returns the posts before this one; nil: the newest.
+    /// - Parameters:
+    ///   - last: returns the posts before this one; nil: the newest.
+    ///   - start: the page grows beyond `limit` to include this post, up to `ConversationPage.longest`.
     package func conversation(
-        _ id: UInt64, before last: TupleID?, upTo limit: Int, of user: SignedInUser
+        _ id: UInt64, before last: TupleID?, upTo limit: Int, reachingBackTo start: TupleID? = nil,
+        of user: SignedInUser
     ) async throws -> ConversationPage {
         guard index.isServing else { throw BlogError.reading }
         guard let (summary, all) = index.conversation(id, of: user.name), let first = all.last,
             let conversation = try await conversations([summary], for: user.name).first
         else { throw Self.noConversation }
         let wanted = all.drop { post in last.map { post >= $0 } ?? false }
-        let posts = try await statuses(wanted.prefix(limit).reversed(), for: user.reader)
+        let reach = start.map { start in wanted.prefix(ConversationPage.longest).count { $0 >= start } } ?? 0
+        let shown = wanted.prefix(max(limit, reach))
         return ConversationPage(
-            conversation: conversation, posts: posts, first: first, hasEarlier: wanted.count > limit)
+            conversation: conversation, posts: try await statuses(shown.reversed(), for: user.reader), first: first,
+            hasEarlier: wanted.count > shown.count, firstUnread: firstUnread(among: all, summary, of: user.name))
+    }
+
+    /// - Parameter posts: the newest first. Whoever writes has read the posts before their own.
+    private func firstUnread(among posts: [TupleID], _ summary: Conversations.Summary, of name: AccountName) -> TupleID?
+    {
+        guard summary.isUnread else { return nil }
+        return index.read { state in
+            let mark = state.conversations.conversationMark(summary.id, of: name)
+            return posts.prefix { mark.isUnread($0, isOwn: false) && state.author(ofPost: $0) != name }.last
+        } ?? summary.last
     }
 
     /// The number of conversations with unread posts.
@@ -117,6 +132,15 @@ extension TimelineService {
             throw BlogError.noPost
         }
         return conversation
+    }
+
+    /// Marks the posts of a conversation as read, up to the one that the user has seen. Later ones stay unread.
+    package func see(_ post: TupleID, inConversation id: UInt64, as user: SignedInUser) async throws {
+        guard let summary = index.conversation(id, of: user.name)?.summary else { throw Self.noConversation }
+        let seen = min(post, summary.last)
+        guard summary.isUnread, index.read({ $0.conversations.conversationMark(id, of: user.name) }).readUpTo < seen
+        else { return }
+        try await mark(id, as: user) { $0.readUpTo = seen }
     }
 
     /// Marks the conversation with this direct post as read, if it is unread.

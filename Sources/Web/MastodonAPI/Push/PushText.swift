@@ -19,7 +19,7 @@ struct PushText {
     ) {
         let icon = entities.avatar(of: notice.account)
         let name = notice.account.withHandle(Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40))
-        let post = notice.status?.original.post
+        let post = notice.status?.withoutRecipients.original.post
         let words = post.map {
             Self.summary(ofEventIn: $0, language)
                 ?? $0.details.namingPDFs(
@@ -32,6 +32,7 @@ struct PushText {
             siteMessage.map { language($0) } ?? post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
         let news = entities.sources.notifications.groups.notice(of: notice.notification, for: entities.reader?.name)
         var title = language(news?.sentence ?? accountNotice?.title ?? notice.notification.kind.title(from: name))
+        if notice.notification.kind == .mention, post?.visibility == .direct { title = name }
         if let group = post?.group, group.id != .everybody, !group.title.isEmpty {
             title += " · " + Self.cut(group.title, to: 30)
         }

@@ -32,6 +32,11 @@ package struct Asset: Sendable {
     package static let script = Asset("starling.js", "text/javascript; charset=utf-8", PageScript.bytes)
     /// The script of the post form. Only pages with that form load it.
     package static let composerScript = Asset("composer.js", "text/javascript; charset=utf-8", PageScript.composer)
+    /// The script and the stylesheet of a conversation.
+    package static let chatScript = Asset("chat.js", "text/javascript; charset=utf-8", PageScript.chat)
+    package static let chatStyle = Asset(
+        "chat.css", "text/css; charset=utf-8",
+        Array(PageStyle.packed(String(decoding: Resource.bytes("chat.css"), as: UTF8.self)).utf8))
     /// The script of the forms that add or use a passkey.
     package static let passkeyScript = Asset("passkeys.js", "text/javascript; charset=utf-8", PageScript.passkeys)
     /// The script with which the devices page subscribes to notifications.
@@ -61,7 +66,7 @@ package struct Asset: Sendable {
     package static let all = [
         styleFile, script, composerScript, pushScript, passkeyScript, zoneScript, bird, manifest, icon, smallIcon,
         thumbnail,
-        menuIcons,
+        menuIcons, chatScript, chatStyle,
     ]
 
     /// The stylesheet. Every visitor's page contains it, so that a browser can paint the page without another request.

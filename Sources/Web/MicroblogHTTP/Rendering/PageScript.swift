@@ -18,11 +18,15 @@ package enum PageScript {
         "counter", "uploads", "attachments", "tools", "names", "readers", "form", "send",
     ]
 
+    /// The modules of a conversation. They may import those of the page, too.
+    package static let chatModules = ["chat", "outbox"]
+
     static let bytes = file(of: modules, after: "window.starling={\(shared)};")
     /// Each form on a page names this script, but it must run only once.
     static let composer = file(
         of: composerModules,
         before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;\(scriptedStyle)")
+    static let chat = file(of: chatModules, before: "const{\(shared)}=starling;")
     static let push = file(of: ["push"])
     static let zone = file(of: ["zone"])
     static let passkeys = file(of: ["passkeys"])
@@ -36,9 +40,9 @@ package enum PageScript {
             "{const[sheet]=document.styleSheets;sheet.insertRule(\(JSON.string("@media all{\(rules)}").text),sheet.cssRules.length)}"
     }
 
-    /// The names that the post form's modules import from those of the page, with commas.
+    /// The names that the modules of the post form and of conversations import from those of the page, with commas.
     private static let shared: String = {
-        let imports = composerModules.flatMap { lines(of: $0).prefix { $0.hasPrefix("import ") } }
+        let imports = (composerModules + chatModules).flatMap { lines(of: $0).prefix { $0.hasPrefix("import ") } }
         let names = imports.filter { line in modules.contains { line.hasSuffix("/\($0).js\";") } }
             .flatMap { $0.drop { $0 != "{" }.prefix { $0 != "}" }.split { "{, ".contains($0) } }
         return Set(names).sorted().joined(separator: ",")

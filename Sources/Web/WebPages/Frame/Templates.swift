@@ -52,10 +52,9 @@ final class Templates: Sendable {
             }.joined()
     }
 
-    /// The script that only pages with the post form need.
-    private static func composerScript(in language: Language) -> HTML {
-        let texts = ScriptTexts.json(of: .composerScript, in: language)
-        return "<script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
+    /// A script that only some pages need, with its texts.
+    private static func script(_ script: Asset, in language: Language) -> HTML {
+        "<script src=\"\(script.url)\" data-texts=\"\(ScriptTexts.json(of: script, in: language))\" defer></script>"
     }
 
     private static func constant(_ name: String, in language: Language) -> HTML {
@@ -69,7 +68,9 @@ final class Templates: Sendable {
         case "style": HTML(trusted: Asset.style)
         case "style file": HTML(text: Asset.styleFile.url)
         case "composer style": HTML(trusted: Asset.composerStyle)
-        case "composer": composerScript(in: language)
+        case "composer": script(.composerScript, in: language)
+        case "chat": script(.chatScript, in: language)
+        case "chat style": HTML(text: Asset.chatStyle.url)
         case "settings style": HTML(trusted: PageStyle.settings)
         case "script": HTML(text: Asset.script.url)
         case "script texts": HTML(text: ScriptTexts.json(in: language))

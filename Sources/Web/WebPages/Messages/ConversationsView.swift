@@ -1,4 +1,3 @@
-import HTMLTemplates
 import Localization
 import Microblog
 import MicroblogHTTP
@@ -9,7 +8,7 @@ import WebBasics
 struct ConversationsView: FramedView {
     struct Entry: Encodable, Sendable {
         var id: String
-        /// The address of the last message.
+        /// The address of the first unread message, or else of the last one.
         var url: String
         var names: String
         /// The avatars of some of the people.
@@ -24,10 +23,10 @@ struct ConversationsView: FramedView {
         private static let shownFaces = 3
 
         init(_ conversation: Conversation, for user: SignedInUser, _ clock: BlogClock, _ say: Language) {
-            let last = conversation.last.withoutNames(of: conversation.people + [user.account])
+            let last = conversation.last.withoutRecipients
             let time = clock.time(of: last.id)
             id = String(conversation.id)
-            url = "/messages/\(conversation.id)#post-\(last.id)"
+            url = "/messages/\(conversation.id)#" + (conversation.isUnread ? "unread" : "post-\(last.id)")
             // A long list is cut, so the sender comes first in it.
             var people = conversation.people
             if let place = people.firstIndex(where: { $0.name == last.account.name }),
@@ -68,39 +67,5 @@ struct ConversationsView: FramedView {
         guard names.count > shownNames else { return names.joined(separator: ", ") }
         let (shown, rest) = (names.prefix(shownNames - 1).joined(separator: ", "), names.count - shownNames + 1)
         return say("\(shown) and \(rest) others")
-    }
-}
-
-/// The messages of one conversation, with a form for the next one.
-struct ConversationView: FramedView {
-    struct Person: Encodable, Sendable {
-        var name: String
-        var url: String
-    }
-
-    var frame: Frame
-    var id: String
-    var names: String
-    /// Everybody who can read the messages, except the reader.
-    var people: [Person]
-    /// The messages, the oldest first.
-    var posts: [HTML] = []
-    /// A notice that the reader should see before they write.
-    var notice: String?
-    var form: PostFormView?
-    /// The address of the page with earlier messages.
-    var earlierURL: String?
-    /// The address of the page with the newest messages, or nil on that page.
-    var newestURL: String?
-    /// The address that reports new messages, or nil on pages with earlier ones.
-    var stream: String?
-    let isAlone: Bool
-
-    init(frame: Frame, id: String, names: String, people: [Person]) {
-        self.frame = frame
-        self.id = id
-        self.names = names
-        self.people = people
-        isAlone = people.isEmpty
     }
 }

@@ -102,11 +102,8 @@ extension ShownNotificationGroup {
 
     /// The line above a whole post. A reply needs none, because it names its parent.
     func cause(_ say: Language) -> PostView.Cause? {
-        if latest.kind == .mention, isReply, !isMessage { return nil }
-        let sentence: HTML = "\(PostView.name(account.distinctName)) \(action(say))"
-        return isMessage
-            ? .init(icon: "message", html: PostView.anchor(url, "", sentence))
-            : .init(icon: latest.kind.icon, html: sentence)
+        if latest.kind == .mention, isReply { return nil }
+        return .init(icon: latest.kind.icon, html: "\(PostView.name(account.distinctName)) \(action(say))")
     }
 
     fileprivate var account: Account { accounts[0] }
@@ -114,11 +111,9 @@ extension ShownNotificationGroup {
     /// Deleted users and the moderators of another instance have no profile on this site.
     fileprivate var hasProfiles: Bool { report?.isByFormerUser != true && report?.server == nil }
     private var isReply: Bool { status?.parentID != nil }
-    private var isMessage: Bool { latest.kind == .mention && status?.visibility == .direct }
 
     fileprivate var url: String? {
-        status.map { isMessage ? "/messages/post/\($0.id)" : PagePath.status($0) }
-            ?? report.map { _ in "/moderation" }
+        status.map { PagePath.status($0) } ?? report.map { _ in "/moderation" }
     }
 
     fileprivate func sentenceHTML(_ say: Language) -> HTML {
@@ -142,7 +137,6 @@ extension ShownNotificationGroup {
 
     fileprivate func action(_ say: Language) -> String {
         switch latest.kind {
-        case .mention where isMessage: say("wrote to you privately:")
         case .mention: isReply ? say("replied:") : say("mentioned you:")
         case .favourite: say("liked your post:")
         case .boost: say("boosted your post:")

@@ -113,7 +113,13 @@ struct EnteredPost: Sendable {
     var usedTopic: String { topic.isEmpty ? Post.defaultTopic(of: message) : topic }
 
     /// The message with the names of the recipients, as apps write them, too.
-    var text: String { Self.mentioning(recipients, in: message, isMarkdown: isMarkdown) }
+    var text: String {
+        // Pages leave out each name once. One with which the author addresses one of several people must stay.
+        guard recipients.count > 1, message.hasPrefix("@") else {
+            return Self.mentioning(recipients, in: message, isMarkdown: isMarkdown)
+        }
+        return Self.mentioning(recipients, in: "", isMarkdown: isMarkdown) + message
+    }
 
     /// Whether a video or sound is still being converted.
     var isProcessing: Bool { pictures.contains(where: \.isProcessing) }

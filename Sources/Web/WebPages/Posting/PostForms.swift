@@ -17,6 +17,16 @@ package struct PostForms: PagePart {
         return await formReaders.added(to: form, viewer)
     }
 
+    /// The form for a private message.
+    func messageForm(to people: [Account], back: String, _ viewer: Viewer) -> PostFormView {
+        var form = PostFormView(back: back, viewer: viewer)
+        form.question = viewer.say("Write a message")
+        form.recipients = .init(names: people.map(\.handle.text).joined(separator: " "), isFixed: true)
+        // The names become a part of the message, as apps write them, too.
+        form.messageLimit = max(1, form.messageLimit - people.reduce(0) { $0 + $1.handle.text.count + 2 })
+        return form
+    }
+
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
     func replyForm(to status: Status, back: String, _ viewer: Viewer) async -> PostFormView? {
         let (id, author, post) = status.original

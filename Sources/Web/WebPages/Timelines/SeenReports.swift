@@ -78,7 +78,7 @@ package struct SeenReports: PagePart {
     }
 
     /// Text browsers load neither scripts nor images. All others call themselves Mozilla.
-    private static func canReport(_ context: RequestContext) -> Bool {
+    static func canReport(_ context: RequestContext) -> Bool {
         context.request.headers[.userAgent]?.hasPrefix("Mozilla/") == true
     }
 }

@@ -6,10 +6,10 @@ import TupleSpace
 package struct UnreadConversations: Sendable {
     /// The number of conversations with unread posts.
     package internal(set) var unread = 0
-    /// Recent direct posts that the user has read or answered in their conversation.
-    package internal(set) var read: Set<TupleID> = []
+    /// The last post that the user has read or written in each conversation that has a mark or a recent post.
+    package internal(set) var readUpTo: [UInt64: TupleID] = [:]
 
-    fileprivate var estimatedBytes: Int { 200 + 12 * read.capacity }
+    fileprivate var estimatedBytes: Int { 200 + 20 * readUpTo.capacity }
 }
 
 /// A cache of the news in conversations. Every page shows them, and to find them takes a look at hundreds of posts.

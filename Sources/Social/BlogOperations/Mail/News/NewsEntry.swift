@@ -30,7 +30,7 @@ struct NewsEntry {
 
     /// A post that is no event.
     init(post status: Status, isMention: Bool, _ say: Language) {
-        let (id, account, post) = status.original
+        let (id, account, post) = status.withoutRecipients.original
         let text = Self.words(of: post, say)
         let line = text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
         let (start, name) = (line.clipped(to: Self.headlineLength), "@\(account.name)")

@@ -74,5 +74,6 @@ document.addEventListener("gone", async () => {
   document.cookie = `${cookie}=${texts};path=/;max-age=60;samesite=strict${link.protocol === "https:" ? ";secure" : ""}`;
   const state = { cookie, sending: tabMemory.get("sending"), sendingTo: tabMemory.get("sending to") };
   tabMemory.set("sending", null);
+  document.dispatchEvent(new Event("moving"));
   equip(make("a", { href: isStandIn ? link.origin + location.pathname : link.href }), state).click();
 });

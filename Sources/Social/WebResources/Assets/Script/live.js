@@ -84,28 +84,23 @@ let renewed = "";
 const hear = ({ data }) => {
   const { posts, notifications, reports, messages = 0, groups = 0 } = JSON.parse(data);
   const list = document.querySelector("[data-stream]");
-  const { activeElement } = document;
-  const isIdle = !document.hidden && !activeElement.closest(".timeline");
-  // Do not announce the post that the user is sending as new.
-  if (list && !document.querySelector(".post-form[aria-busy]")) {
-    const talks = list.closest(".talks");
+  const isIdle = !document.hidden && !document.activeElement.closest(".timeline");
+  // Do not announce the post that the user is sending as new. A conversation shows its messages itself: see chat.js.
+  if (list && !list.closest(".chat") && !document.querySelector(".post-form[aria-busy]")) {
     offerNew(posts);
     if (posts) showFirstPosts().catch(look);
-    // Messages are shown at once, unless the user is typing. A user who waits for a reply has focused a message, or the
-    // empty field.
-    const isField = activeElement.id === "message";
-    const isWaiting = !document.hidden && (isField ? !activeElement.value : activeElement.matches("article"));
-    if (posts && talks && (isIdle || isWaiting) && renewed !== address()) {
+    if (posts && list.closest(".talks") && isIdle && renewed !== address()) {
       renewed = address();
-      open(location).then(() => activeElement.focus({ preventScroll: !isField }), look);
+      open(location).catch(look);
     }
   }
+  if (posts !== undefined) document.dispatchEvent(new CustomEvent("counted", { detail: posts }));
   if (!bell) return;
   count(bell, notifications);
   count(mail, messages);
   count(groupsTab, groups);
   if (reports !== undefined) for (const place of all('.you summary, .you a[href="/moderation"]')) count(place, reports);
-  document.title = notifications ? `(${short(notifications)}) ${title}` : title;
+  document.title = notifications + messages ? `(${short(notifications + messages)}) ${title}` : title;
   // The page of notifications shows new ones at once, unless the user has scrolled down or focused something in the
   // list.
   shown = Math.min(shown, notifications);

@@ -10,7 +10,7 @@ document.addEventListener("pointerdown", () => {
 });
 document.addEventListener("click", (event) => {
   const post = event.target.closest("a, button, summary, form, video, audio, .quoted, .post");
-  const link = post?.matches(".quoted, .post:not(.main, .talks *)") && post.querySelector(".when");
+  const link = post?.matches(".quoted, .post:not(.main, .chat *)") && post.querySelector(".when");
   if (!link || isDismissing || hasSelection()) return;
   if (event.ctrlKey || event.metaKey) window.open(link.href);
   // A second click of a mouse may follow, which selects a word.

@@ -107,6 +107,10 @@ const showPosted = async (form, address, written) => {
     return location.reload();
   }
   const empty = put(form, now.getElementById(form.id));
+  if (empty.closest(".chat")) {
+    empty.elements.message.focus();
+    return empty.dispatchEvent(new Event("posted", { bubbles: true }));
+  }
   showNewest(now);
   follow();
   if (!later[0] && resumeReading()) {
@@ -115,7 +119,7 @@ const showPosted = async (form, address, written) => {
   const post = document.getElementById(hash.slice(1));
   // The list may not show this kind of post.
   if (!post) tell(empty, say("Posted"));
-  if (later[0] || empty.elements.to) empty.elements.message.focus();
+  if (later[0]) empty.elements.message.focus();
   else if (document.activeElement === document.body) goTo(post);
 };
 

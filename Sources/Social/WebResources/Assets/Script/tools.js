@@ -57,6 +57,6 @@ export const prepareTools = (form) => {
 for (const kind of ["resize", "scroll"]) {
   window.visualViewport?.addEventListener(kind, ({ target: { height, offsetTop, scale } }) => {
     const covered = scale > 1.01 ? 0 : Math.max(0, innerHeight - height - offsetTop);
-    for (const dock of all(".dock")) dock.style.setProperty("--keyboard", `${covered}px`);
+    document.documentElement.style.setProperty("--keyboard", `${covered}px`);
   });
 }

@@ -48,7 +48,7 @@ export const markUnread = () => {
   learnUnread(document);
   listOf()?.removeAttribute("data-unread");
   for (const entry of reported()) if (unreadEntries.has(entry)) noteSeen(entry);
-  for (const post of all("article.post")) {
+  for (const post of all("article.post:not(.chat *)")) {
     const item = post.parentElement;
     sight.observe(post);
     if (!unreadEntries.has(entryOf(post)) || item.matches(".unread")) continue;
