@@ -50,9 +50,8 @@ def type_text(page):
 
 def post_photos(page):
     attach(page, [photo(3), photo(5)])
-    for kind in ("paste", "drop", "drop"):
+    for kind in ("paste", "drop"):
         page.locator("#message").evaluate(GIVE, [kind, "image/bmp", list(bitmap(8, 8))])
-    expect(page.locator(".sending")).to_contain_text("at most 4 attachments")
     expect(page.get_by_role("button", name="Remove")).to_have_count(4)
     page.evaluate("scrollTo(0, 0)")
     button = page.get_by_role("button", name="Post", exact=True).bounding_box()
@@ -79,6 +78,31 @@ def post_photos(page):
     press(page, "Save")
     expect(page.locator("article .picture")).to_have_count(2)
     assert [one.get_attribute("alt") for one in page.locator("article .picture img").all()] == ["Kept", "Added"]
+
+
+def post_album(page):
+    """Too many files are one message, and a list shows six of the pictures."""
+    page.goto(f"{HERE}/compose")
+    page.locator("#visibility").select_option("members-public")
+    page.locator("#message").fill("The concert")
+    held = []
+    page.route("**/compose/attachments", lambda route: held.append(route))
+    attach(page, [photo(seed) for seed in range(1, 24)])
+    expect(page.locator(".sending")).to_have_text("A post has at most 20 attachments. Files left out: 3.")
+    expect(page.locator(".upload")).to_have_text("Uploading 1 of 20…")
+    expect(page.locator("progress")).to_have_count(1)
+    page.locator("#description20").fill("The last one")
+    assert len(held) == 1, held
+    held[0].continue_()
+    page.unroute("**/compose/attachments")
+    press(page, "Post")
+    press(page, "Continue without")
+    post = page.locator("article", has_text="The concert")
+    expect(post.locator(".picture")).to_have_count(20)
+    expect(post.locator(".picture:visible")).to_have_count(6)
+    post.locator(".when").click()
+    expect(post.locator(".picture:visible")).to_have_count(20)
+    expect(post.locator(".picture img").last).to_have_attribute("alt", "The last one")
 
 
 def post_thread(page):
@@ -246,6 +270,7 @@ with sync_playwright() as playwright:
     for step in (type_text, post_photos, post_thread, see_readers, schedule, add_form_later, get_notified):
         step(author)
     post_video(browser, author)
+    post_album(author)
     assert not errors, errors
     browser.close()
 print("all is well")

@@ -274,8 +274,8 @@ struct PollTests {
     func rules() throws {
         let long = String(repeating: "é", count: 51)
         let cases: [([String], Int, String)] = [
-            (["a"], 300, "2 to 4 options; this one has 1"), (["a", "", " "], 300, "this one has 1"),
-            (["a", "b", "c", "d", "e"], 300, "this one has 5"), (["a", long], 300, "at most 50 characters"),
+            (["a"], 300, "2 to 10 options; this one has 1"), (["a", "", " "], 300, "this one has 1"),
+            ((0...10).map(String.init), 300, "this one has 11"), (["a", long], 300, "at most 50 characters"),
             (["a", "a "], 300, "differ"), (["a", "b\nc"], 300, "single line"),
             (["a", "b"], 299, "300 to 2629746 seconds"),
             (["a", "b"], 2_629_747, "not 2629747"), (["a", "b"], -1, "not -1"),

@@ -69,7 +69,7 @@ struct PostingTests {
     func refusals() async throws {
         try await withPeople { people in
             for (fields, words) in [
-                (#""poll":{"options":["a"],"expires_in":600}"#, "2 to 4 options"),
+                (#""poll":{"options":["a"],"expires_in":600}"#, "2 to 10 options"),
                 (#""poll":{"options":["a","b"]}"#, "expires_in"),
                 (#""poll":{"options":["a","b"],"expires_in":5}"#, "300 to 2629746 seconds"),
                 (#""scheduled_at":"tomorrow""#, "is a time such as"),
@@ -166,7 +166,7 @@ struct PostingTests {
                     [("message", "Tea?"), ("duration", "3600"), ("token", try await people.alice.token())] + fields)
             }
             let refused = try await send(["yes & no"])
-            #expect(refused.status == 422 && refused.body.contains("2 to 4 options"))
+            #expect(refused.status == 422 && refused.body.contains("2 to 10 options"))
             // Only the part of the form that has an error is open.
             #expect(
                 refused.body.contains(#"value="yes &amp; no""#)

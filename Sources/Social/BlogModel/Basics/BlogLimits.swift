@@ -14,7 +14,7 @@ import BlogText
     /// For a post that stays on this site: see `ClubLimits`.
     package static let picturesPerClubPost = 20
     /// The descriptions of a post together. Earlier versions and scheduled posts must fit into their records.
-    static let descriptionBytesPerPost = picturesPerPost * pictureDescriptionLength * bytesPerCharacter
+    package static let descriptionBytesPerPost = picturesPerPost * pictureDescriptionLength * bytesPerCharacter
     /// Clients count the warning and the message together, so no warning that they accept is longer than a message may be.
     package static let warningLength = PostRules.messageLength.upperBound
     package static let pictureDescriptionLength = 1_500
