@@ -12,10 +12,12 @@ struct AccountChange: ParsableArguments {
     @Flag(help: "Print JSON: a line for each account.")
     var json = false
 
-    func set(_ standing: Account.Standing, _ outcome: String) async throws {
+    /// Changes each account, and prints the outcome.
+    func report(
+        _ outcome: String, of change: (Microblog, AccountName) async throws -> (account: Account, ended: Revocation)
+    ) async throws {
         try await onEach { microblog, name in
-            let (account, ended) = try await microblog.accounts.change(
-                name, byOperator: operatorName, standing: standing)
+            let (account, ended) = try await change(microblog, name)
             account.show(json: json, "\(account.name) \(outcome)" + (ended.isNothing ? "" : "; ended: \(ended)"), ended)
         }
     }

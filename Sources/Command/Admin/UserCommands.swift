@@ -9,7 +9,7 @@ struct UserCommand: ParsableCommand {
         commandName: "user", abstract: "Create, suspend and delete accounts, and change their passwords and roles.",
         subcommands: [
             UserCreateCommand.self, UserListCommand.self, UserDisableCommand.self, UserEnableCommand.self,
-            UserWarnCommand.self, UserLimitCommand.self, UserUnlimitCommand.self, UserNoteCommand.self,
+            UserLeftCommand.self, UserWarnCommand.self, UserLimitCommand.self, UserUnlimitCommand.self, UserNoteCommand.self,
             UserHistoryCommand.self,
             UserPendingCommand.self, UserApproveCommand.self, UserRejectCommand.self,
             UserPasswordCommand.self, UserRoleCommand.self, UserExportCommand.self, UserDeleteCommand.self,
@@ -75,14 +75,40 @@ struct UserDisableCommand: AsyncParsableCommand {
     func run() async throws { try await change.decide(explanation.measure(.suspension, days: days), "is suspended") }
 }
 
-struct UserEnableCommand: AsyncParsableCommand {
+struct UserLeftCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "enable", abstract: "Reactivate suspended accounts.",
-        discussion: "  starling admin user enable mallory")
+        commandName: "left", abstract: "End the access, mail and groups of people who have left, and keep their posts.",
+        discussion: """
+              starling admin user left pia
+
+            They can still download or delete their data. `starling admin user enable` brings them back.
+            """)
 
     @OptionGroup var change: AccountChange
 
-    func run() async throws { try await change.set(.active, "may sign in again") }
+    func run() async throws {
+        try await change.report("has left") { microblog, name in
+            try await microblog.accounts.formerMembers.markAsLeft(name, by: .operator(operatorName))
+        }
+    }
+}
+
+struct UserEnableCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "enable", abstract: "Reactivate accounts that are suspended or have left.",
+        discussion: """
+              starling admin user enable mallory
+
+            People who had left return to all their groups, as ordinary members.
+            """)
+
+    @OptionGroup var change: AccountChange
+
+    func run() async throws {
+        try await change.report("may sign in again") { microblog, name in
+            try await microblog.accounts.change(name, byOperator: operatorName, standing: .active)
+        }
+    }
 }
 
 struct UserPasswordCommand: AsyncParsableCommand {

@@ -24,7 +24,9 @@ package struct BlogGroup: Equatable, Sendable {
         label = group.label
         settings = group.settings
         name = names.address(of: group)
-        memberCount = group.id == .everybody ? max(0, accounts - group[.left].names.count) : group.readers.count
+        memberCount =
+            group.id == .everybody
+            ? max(0, accounts - group[.left].names.count - group[.departed].names.count) : group.readers.count
         isMember = user.map { group.isMember($0.name) } ?? false
         isOwner = user.map { group.isOwner($0.account) } ?? false
         mayManage = user.map(group.mayManage) ?? true

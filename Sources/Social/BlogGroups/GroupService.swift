@@ -56,7 +56,7 @@ package struct GroupService: BlogService {
     private func founder(_ owner: AccountName?, for actor: Administrator) async throws -> AccountName {
         guard case .user(let user) = actor else {
             guard let owner else { throw Self.needsOwner }
-            return try await account(owner).name
+            return try await newcomer(owner)
         }
         guard user.role != .admin else { return user.name }
         try await database.catchUp(.linearizable)
@@ -148,7 +148,7 @@ package struct GroupService: BlogService {
         }
         var people: [AccountName] = []
         for typed in names {
-            let name = try await account(typed).name
+            let name = try await newcomer(typed)
             guard !group.isMember(name), !people.contains(name) else { continue }
             if case .user(let user) = actor {
                 try refuseIfLimited(user)
@@ -273,6 +273,13 @@ package struct GroupService: BlogService {
             throw BlogError(.invalid, "There is no account \(name).")
         }
         return account
+    }
+
+    /// The name of somebody who is to become a member.
+    private func newcomer(_ name: AccountName) async throws -> AccountName {
+        let account = try await account(name)
+        guard account.standing != .left else { throw BlogError.hasLeft(account.name) }
+        return account.name
     }
 
     private func count(_ template: Template) async throws -> Int {

@@ -24,7 +24,7 @@ package struct GroupSteps {
             + (onlyOwnersPost || !withPosting ? [] : setPoster(name, true))
     }
 
-    /// - Parameter reason: `left` or `removed`.
+    /// - Parameter reason: `left`, `removed` or `departed`.
     package func dismiss(_ name: AccountName, as reason: GroupMark, withPosting: Bool = true) -> [Transaction.Step] {
         guard group.id != .everybody else { return set(reason, name, true) }
         let rights = withPosting ? [TopicRight.reader, TopicRight.poster] : [TopicRight.reader]

@@ -25,7 +25,7 @@ struct IrreversibleJobs: BlogService {
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
             resizeProfilePictures, giveUpConversions, continueImports, correctEvents, passGroupsOn,
-            tellOfHiddenEvents, repeatEvents, releaseHeldNews, settleDeletedGroups,
+            tellOfHiddenEvents, repeatEvents, releaseHeldNews, settleDeletedGroups, settleDepartures,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -73,6 +73,13 @@ struct IrreversibleJobs: BlogService {
         let succession = GroupSuccession(database: database)
         await runner.run("pass groups on", every: .seconds(5), if: { succession.isDue }) { _ in
             try await succession.settle()
+        }
+    }
+
+    private func settleDepartures() async {
+        let departures = blog.groups.departures
+        await runner.run("update the groups of people who left", every: .seconds(5), if: { departures.isDue }) { _ in
+            try await departures.settle()
         }
     }
 

@@ -39,7 +39,8 @@ package enum VisitorRoutes {
     /// Whether a route also works while a restored site is closed. People can sign in then, but neither sign up nor get anybody's data.
     package static func staysOpen(afterRestore method: HTTPRequest.Method, _ pattern: String) -> Bool {
         let closed = [
-            "/media", "/files", "/proxy", "/signup", "/posts", "/events", "/login/data", "/login/provider/new",
+            "/media", "/files", "/proxy", "/signup", "/posts", "/events", "/login/data", "/login/delete",
+            "/login/provider/new",
             "/account/email", "/api/starling/data",
             "/api/v1/accounts",
         ]

@@ -60,7 +60,7 @@ package enum WebPages {
             FilterPages(parts: parts),
             OldPostPages(parts: parts),
             OwnDataPages(parts: parts),
-            SuspendedDataPages(parts: parts),
+            LockedOutPages(parts: parts),
             MovingPages(parts: parts),
             // Signing in
             SecondStepPages(parts: parts),

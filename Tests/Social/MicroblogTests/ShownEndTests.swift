@@ -76,7 +76,7 @@ struct ShownEndTests {
             let refusal = await #expect(throws: BlogError.self) {
                 try await sessions.beginSignIn(name: "carol", password: TestMicroblog.password, application: "")
             }
-            let pass = try #require(refusal?.suspendedPass)
+            let pass = try #require(refusal?.lockoutPass)
             try await expectEnd(after: .hours(1), .notAllowed) { _ = try await sessions.identity.proof(byPass: pass) }
         }
     }

@@ -73,7 +73,7 @@ extension AccountService {
     private func endSuspensions(of old: Account, changedTo new: Account, in transaction: inout BlogTransaction)
         async throws
     {
-        guard old.standing == .suspended, new.standing == .active else { return }
+        guard old.standing == .suspended, new.standing.isShown else { return }
         transaction.end(try await database.decisionsInForce(.suspension, about: old.name), at: clock.now)
     }
 
@@ -119,6 +119,7 @@ extension AccountService {
         }
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
+        guard account.standing != .left else { throw BlogError.hasLeft(account.name) }
         let changed = try await change(
             name, as: user, atLeast: .moderator, federating: { .changeProfile(of: account.name, $0) }
         ) { account in

@@ -70,20 +70,38 @@ extension AccountService {
     /// Deletes an account for an operator. The servers delete everything that belongs to it within a minute.
     package func deleteAccount(_ name: AccountName, byOperator who: AccountName) async throws -> Account {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
-        if account.role == .admin {
-            let found = try await server.readAll(Account.activeAdmins, from: BlogSpaces.accounts, page: Page(limit: 2))
-                .tuples
-            guard found.contains(where: { $0.id != account.id }) else {
-                throw BlogError(.notAllowed, "\(account.name) is the only admin. Make somebody else an admin first.")
-            }
+        try await checkIsNotLastAdmin(account)
+        return try await delete(account, with: [.auditEntry("delete account", who, account.name)])
+    }
+
+    /// Deletes the account of somebody who has left, and so has no session.
+    package func deleteAccount(ofFormerMember proof: IdentityProof) async throws {
+        let (account, name) = (proof.account, proof.account.name)
+        guard account.standing == .left else {
+            throw BlogError(.conflict, "This page is only for people who have left. Sign in again.")
         }
+        let entry = Transaction.Step.auditEntry("account", name, name, "\(account.role.rawValue), deleted")
+        do {
+            _ = try await delete(account, with: [proof.step, entry])
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+        try await forget(name)
+    }
+
+    func checkIsNotLastAdmin(_ account: Account) async throws {
+        guard account.role == .admin else { return }
+        let found = try await server.readAll(Account.activeAdmins, from: BlogSpaces.accounts, page: Page(limit: 2))
+        guard found.tuples.contains(where: { $0.id != account.id }) else {
+            throw BlogError(.notAllowed, "\(account.name) is the only admin. Make somebody else an admin first.")
+        }
+    }
+
+    /// Marks the account as deleted and shuts it out, unless it has changed since it was read.
+    private func delete(_ account: Account, with further: [Transaction.Step]) async throws -> Account {
         var deleted = account
         deleted.standing = .deleted
         deleted.profile = Profile()
         let known = Template(exactly: account.fields)
-        let steps: [Transaction.Step] = [
-            .replace(.guard, with: deleted.fields), .auditEntry("delete account", who, account.name),
-        ]
+        let steps: [Transaction.Step] = [.replace(.guard, with: deleted.fields)] + further
         let transaction = BlogTransaction(
             if: .read(space: BlogSpaces.accounts, .init(known)), steps, federating: .deleteAccount(account.name, .guard)
         )

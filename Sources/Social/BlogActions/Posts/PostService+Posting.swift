@@ -17,6 +17,13 @@ extension PostService {
         try await publish(draft, as: user, key: key).id
     }
 
+    /// Refuses a message whose recipients have all left the site.
+    private func checkSomebodyReads(_ draft: Draft, by user: SignedInUser) throws(BlogError) {
+        let names = draft.details.parts(of: draft.message).compactMap(\.accountName).filter { $0.key != user.name.key }
+        let haveLeft = index.read { state in names.allSatisfy { state.accounts[$0.key]?.standing == .left } }
+        if haveLeft, let first = names.first { throw .hasLeft(first) }
+    }
+
     /// - Parameter guarded: replaces the check of the user's session.
     /// - Parameter further: steps for the transaction of an event.
     /// - Returns: the post as its author sees it.
@@ -28,6 +35,7 @@ extension PostService {
         if draft.written == nil, guarded == nil, !draft.choice.isMembersOnly {
             try await federation.check(recipientsOf: draft, by: user)
         }
+        if draft.written == nil, draft.visibility == .direct { try checkSomebodyReads(draft, by: user) }
         var (post, links) = try await prepare(draft, as: user)
         if let quoted = links.quoted { try await confirmQuote(of: quoted, by: user) }
         let images = post.details.attachments.map(\.id)

@@ -143,9 +143,9 @@ extension PostService {
             }
             guard account.standing == .active, !hasFailed else {
                 try await hold(later)
-                let reason =
-                    hasFailed ? Phrase("Its file could not be converted.") : Phrase("Your account was suspended.")
-                await tellAuthor(of: later, reason)
+                let lockout =
+                    account.standing == .left ? Phrase("You had left this site.") : Phrase("Your account was suspended.")
+                await tellAuthor(of: later, hasFailed ? Phrase("Its file could not be converted.") : lockout)
                 return false
             }
             let session = SessionRecord(

@@ -93,6 +93,7 @@ package struct DecisionService: BlogService {
 
     private func decision(_ measure: Measure, about account: Account, by staff: Administrator) async throws -> Decision
     {
+        if measure.kind == .suspension, account.standing == .left { throw BlogError.hasLeft(account.name) }
         let isRemote = account.remote != nil
         if isRemote, !measure.kind.lasts {
             throw BlogError(
@@ -163,6 +164,7 @@ package struct DecisionService: BlogService {
         if account.remote != nil {
             try await federationAdmin.lift(kind == .limit ? .limit : .block, for: account.handle.text, by: staff)
         }
+        if kind == .suspension, account.standing == .left { throw BlogError.hasLeft(account.name) }
         let inForce = try await database.decisionsInForce(kind, about: account.name)
         let restores = kind == .suspension && account.remote == nil && account.standing == .suspended
         guard restores || !inForce.isEmpty else { return nil }

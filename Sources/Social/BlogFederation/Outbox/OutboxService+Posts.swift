@@ -46,7 +46,8 @@ extension OutboxService {
             try await database.catchUp(.local)
         }
         let author = index.read { state -> AccountName? in
-            guard let author = state.author(ofPost: id), state.isActiveLocal(author),
+            guard let author = state.author(ofPost: id), state.isLocal(author),
+                state.accounts[author.key]?.standing.isShown == true,
                 isSent ? state.federatedPosts.isSent(id) : state.federatedPosts.isPublic(id)
             else { return nil }
             return author

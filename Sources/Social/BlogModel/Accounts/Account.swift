@@ -23,8 +23,13 @@ import TupleSpace
         case active
         /// The user cannot sign in until a moderator restores the account, and the profile and the posts are hidden.
         case suspended
+        /// The user has no access, gets no mail and is in no group, until an admin undoes that. The profile and the posts stay.
+        case left
         /// The name stays taken, so that nobody else can pose as this person.
         case deleted
+
+        /// Whether others see the profile and the posts.
+        package var isShown: Bool { self == .active || self == .left }
     }
 
     @usableFromInline package var id: TupleID

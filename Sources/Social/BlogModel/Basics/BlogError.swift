@@ -25,8 +25,10 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     package var phrase: Phrase
     /// Whether the cause is a suspension that the person can appeal.
     package var canAppeal = false
-    /// Lets a suspended person who has just proved their identity appeal, and download their data.
-    package var suspendedPass: String?
+    /// Lets a locked-out person who has just proved their identity appeal, and download their data.
+    package var lockoutPass: String?
+    /// Whether the pass also lets its owner delete the account.
+    package var canDeleteAccount = false
     package var description: String { phrase.description }
 
     package init(_ kind: Kind, _ phrase: Phrase) {
@@ -48,4 +50,8 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     package static let noRecord = BlogError(.notFound, "Record not found")
     package static let noAccount = BlogError(.notFound, "There is no such account.")
     package static let justChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
+}
+
+extension BlogError {
+    package static func hasLeft(_ name: AccountName) -> BlogError { BlogError(.invalid, "@\(name) has left this site.") }
 }

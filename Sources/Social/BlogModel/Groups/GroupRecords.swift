@@ -15,6 +15,8 @@ package enum GroupMark: String, CaseIterable, Sendable {
     case left = "left group"
     /// The user cannot join, even if the group is open.
     case removed = "removed from group"
+    /// The user was a member when their account left the site, and returns with it: see `GroupDepartures`.
+    case departed = "departed from group"
     /// The user has left, and may return.
     case askedBack = "asked back to group"
     /// An ordinary member has added the user or renamed the group, and the user has begun no thread there since: see `GroupNames`.
@@ -24,7 +26,7 @@ package enum GroupMark: String, CaseIterable, Sendable {
         let rule: RestoreRule =
             switch self {
             case .deleted, .founder, .joined: .addedFromLatestState
-            case .onlyOwnersPost, .owner, .left, .removed, .unconfirmed: .replacedFromLatestState
+            case .onlyOwnersPost, .owner, .left, .removed, .departed, .unconfirmed: .replacedFromLatestState
             case .askedBack: .ifInLatestState
             }
         return TopicRight.shape(rawValue, namesUser: self != .onlyOwnersPost && self != .deleted, afterRestore: rule)

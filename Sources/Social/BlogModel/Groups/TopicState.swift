@@ -108,23 +108,23 @@ package struct TopicState: Sendable {
     package var readers: [AccountName: TupleID] { members.since }
 
     package func isMember(_ name: AccountName) -> Bool {
-        id == .everybody ? !name.isRemote && !self[.left].contains(name) : !isDeleted && members.contains(name)
+        guard id == .everybody else { return !isDeleted && members.contains(name) }
+        return !name.isRemote && !self[.left].contains(name) && !self[.departed].contains(name)
     }
 
     /// The members, or those at the time of the group's deletion.
     package var lastMembers: Set<AccountName> {
-        isDeleted
-            ? Set(self[.joined].names).subtracting(self[.left].names).subtracting(self[.removed].names)
-            : Set(members.names)
+        isDeleted ? Set(self[.joined].names.filter { !wasDismissed($0) }) : Set(members.names)
+    }
+
+    private func wasDismissed(_ name: AccountName) -> Bool {
+        [GroupMark.left, .removed, .departed].contains { self[$0].contains(name) }
     }
 
     /// Whether an event, or its news, stays with the group although its author is no longer in it. The author gets it
     /// back once it is over, unless an owner has written into it.
     package func keeps(_ details: PostDetails, from author: AccountName, at now: WallTime) -> Bool {
-        let isOut =
-            isDeleted
-            ? self[.left].contains(author) || self[.removed].contains(author)
-            : self[.joined].contains(author) && !members.contains(author)
+        let isOut = isDeleted ? wasDismissed(author) : self[.joined].contains(author) && !members.contains(author)
         guard isOut, id != .everybody else { return false }
         guard let plan = details.event else { return details.news.map { now < $0.start.moment } ?? false }
         return now < plan.lastMoment || plan.announcer ?? author != author

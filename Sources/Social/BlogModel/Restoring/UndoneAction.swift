@@ -17,6 +17,8 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         case leftOutRecord = "left-out record"
         case deletedAccount = "deleted account"
         case suspension
+        /// Somebody had left the site.
+        case departure
         case role
         case password
         /// Somebody was signed out on a device.
@@ -43,7 +45,7 @@ package struct UndoneAction: Equatable, Sendable, Identifiable {
         /// Whether an admin can do it again. The other kinds only inform.
         package var canBeRepeated: Bool {
             switch self {
-            case .deletedAccount, .suspension, .role, .password, .signOut, .token, .deletedPosts: true
+            case .deletedAccount, .suspension, .departure, .role, .password, .signOut, .token, .deletedPosts: true
             case .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices, .endedLinks,
                 .deletedGroup, .refusedRecord, .leftOutRecord:
                 false

@@ -76,8 +76,8 @@ package struct LinkRequests: BlogService {
     private func steps(toSendLinkTo mailbox: Mailbox, back: String) async throws -> [Transaction.Step] {
         let (code, name) = (Secret(prefix: ""), mailbox.name)
         guard let account = try await database.currentAccount(name) else { return [] }
-        // A suspended person without a password needs the link to appeal.
-        if account.standing != .active, try await sessions.identity.ways(of: name).hasPassword { return [] }
+        // A suspended person without a password needs the link to appeal. Somebody who has left needs it to delete their data.
+        if account.standing == .suspended, try await sessions.identity.ways(of: name).hasPassword { return [] }
         guard let quota = try await queue.steps(toUse: .daily("password"), of: name) else { return [] }
         let placeholder = Secret(prefix: "").text
         var letter = Letter(

@@ -296,13 +296,15 @@ package struct RestoreService: BlogService {
             case .suspension where !isLastAdmin:
                 _ = try await accounts.change(
                     action.name, byOperator: "operator", standing: .suspended, reason: action.detail)
+            case .departure where !isLastAdmin:
+                _ = try await accounts.change(action.name, byOperator: "operator", standing: .left)
             case .role where !isLastAdmin:
                 let role = Account.Role(rawValue: action.detail)
                 _ = try await accounts.change(action.name, byOperator: "operator", role: role)
             // An admin may want the account back, so its deletion is not repeated.
             case .deletedAccount where !isLastAdmin:
                 _ = try await accounts.change(action.name, byOperator: "operator", standing: .suspended)
-            case .suspension, .deletedAccount: _ = try await sessions.endSessions(of: action.name)
+            case .suspension, .departure, .deletedAccount: _ = try await sessions.endSessions(of: action.name)
             case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
             case .password: try await database.commit(BlogTransaction(Self.passwordSteps(action)))
             case .role, .deletedPosts, .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices,
@@ -368,6 +370,7 @@ package struct RestoreService: BlogService {
         case .deletedAccount: try await accounts.deleteAgain(action.name, by: user)
         case .suspension:
             _ = try await accounts.setStanding(.suspended, of: action.name, by: user, reason: action.detail)
+        case .departure: try await accounts.formerMembers.markAsLeft(action.name, by: .user(user))
         case .role:
             _ = try await accounts.setRole(Account.Role(rawValue: action.detail) ?? .user, of: action.name, by: user)
         case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }

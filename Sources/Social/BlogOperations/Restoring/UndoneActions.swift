@@ -17,7 +17,7 @@ struct UndoneActions {
         since later: LatestState, _ now: LatestState, _ tokens: [TokenRecord], _ clock: BlogClock
     ) -> [UndoneAction] {
         var actions: [UndoneAction] = []
-        // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
+        // People who are deleted, suspended or have left are signed out, too. Posts go only with a deleted account.
         var gone: Set<AccountName> = []
         var deleted: Set<AccountName> = []
         for (key, account) in state.accounts.all.map({ (key: $0.name.key, account: $0) }).sorted(by: { $0.key < $1.key }
@@ -32,6 +32,10 @@ struct UndoneActions {
             if new.standing == .suspended, account.standing == .active {
                 gone.insert(account.name)
                 actions.append(UndoneAction(.suspension, account.name, detail: later.reasons[key] ?? ""))
+            }
+            if new.standing == .left, account.standing != .left {
+                gone.insert(account.name)
+                actions.append(UndoneAction(.departure, account.name))
             }
             if new.role != account.role { actions.append(UndoneAction(.role, account.name, detail: new.role.rawValue)) }
             if let password = later.passwords[key], now.passwords[key] != password {

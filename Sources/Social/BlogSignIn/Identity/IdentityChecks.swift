@@ -76,31 +76,31 @@ package struct IdentityChecks: BlogService {
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 
-    // MARK: - Suspended people, who have no session
+    // MARK: - People who are suspended or have left, and so have no session
 
-    /// The refusal of a sign-in, with the pass by which its owner appeals and downloads their data.
+    /// The refusal of a sign-in, with the pass by which its owner appeals, and downloads or deletes their data.
     /// - Parameter steps: those that use up the sign-in's link or second factor.
-    func refusal(ofSuspended proof: IdentityProof, after steps: [Transaction.Step]) async throws -> BlogError {
+    func refusal(ofLockedOut proof: IdentityProof, after steps: [Transaction.Step]) async throws -> BlogError {
         let (pass, name) = (Secret(prefix: ""), proof.account.name)
         let record = RecentSignIn.steps(toRecord: name, pass.digest, salt: proof.salt, for: BlogLimits.detourLifetime)
         do {
             try await database.commit(BlogTransaction(steps + record))
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
-        var refusal = try await database.refusal(ofSuspended: name)
-        refusal.suspendedPass = pass.text
+        var refusal = try await database.refusal(ofLockedOut: proof.account)
+        refusal.lockoutPass = pass.text
         return refusal
     }
 
     package func proof(byPass pass: String) async throws -> IdentityProof {
         guard let proof = try await proof(recordedFor: Secret.digest(pass), lasting: BlogLimits.detourLifetime) else {
-            throw BlogError(.notAllowed, "Sign in first. The notice of your suspension then links to this page.")
+            throw BlogError(.notAllowed, "Sign in first. The answer then links to this page.")
         }
         return proof
     }
 
-    /// Lets a suspended person download their data, and logs that.
-    package func allowExport(ofSuspended proof: IdentityProof, asking steps: [Transaction.Step] = []) async throws {
-        guard proof.account.standing == .suspended else {
+    /// Lets a locked-out person download their data, and logs that.
+    package func allowExport(ofLockedOut proof: IdentityProof, asking steps: [Transaction.Step] = []) async throws {
+        guard proof.account.standing != .active else {
             throw BlogError(.conflict, "This account is not suspended. You can sign in.")
         }
         let name = proof.account.name

@@ -30,7 +30,7 @@ extension SessionService {
         guard let stored = try await database.currentAccount(name) else { throw BlogError.wrongPassword }
         let account = try await database.endingOverdueSuspension(of: stored)
         guard account.standing == .active || evenIfSuspended else {
-            throw try await database.refusal(ofSuspended: account.name)
+            throw try await database.refusal(ofLockedOut: account)
         }
         return IdentityProof(account: account, password: found)
     }

@@ -97,9 +97,9 @@ extension SessionService {
     /// - Parameter code: the second factor, if the account has one.
     package func suspendedAccount(named name: AccountName, password: String, code: String?) async throws -> Account {
         let proof = try await checkPassword(password, of: name, evenIfSuspended: true)
-        let isSuspended = proof.account.standing == .suspended
-        let steps = isSuspended ? try await authorization(by: proof, code: code, for: .browser) : []
-        try await identity.allowExport(ofSuspended: proof, asking: steps)
+        let isLockedOut = proof.account.standing != .active
+        let steps = isLockedOut ? try await authorization(by: proof, code: code, for: .browser) : []
+        try await identity.allowExport(ofLockedOut: proof, asking: steps)
         return proof.account
     }
 

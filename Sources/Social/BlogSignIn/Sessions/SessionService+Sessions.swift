@@ -135,7 +135,7 @@ extension SessionService {
         var steps = [proof.step] + steps
         let secret = Secret()
         guard proof.account.standing == .active else {
-            throw try await identity.refusal(ofSuspended: proof, after: steps)
+            throw try await identity.refusal(ofLockedOut: proof, after: steps)
         }
         if way.allowsSensitiveActions {
             steps += RecentSignIn.steps(

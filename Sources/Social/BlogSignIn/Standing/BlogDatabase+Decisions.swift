@@ -40,8 +40,15 @@ extension BlogDatabase {
             .prefix(3).map { "@\($0.name)" }.joined(separator: ", ")
     }
 
-    /// The explanation for a suspended person who has proved who they are.
-    func refusal(ofSuspended name: AccountName) async throws -> BlogError {
+    /// The explanation for somebody who has proved who they are, but is suspended or has left.
+    func refusal(ofLockedOut account: Account) async throws -> BlogError {
+        let name = account.name
+        guard account.standing != .left else {
+            let text = Phrase("You have left this site, so you cannot sign in. Your posts are still here.")
+            var refusal = BlogError(.notAllowed, withContact([text], try await storedModerationContact()))
+            refusal.canDeleteAccount = true
+            return refusal
+        }
         let decision = try await decisionsInForce(.suspension, about: name).first
         let reason =
             if let decision { decision.text } else { try await AuditLog(database: self).suspensionReason(of: name) }

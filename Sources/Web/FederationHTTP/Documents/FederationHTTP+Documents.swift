@@ -192,7 +192,7 @@ extension FederationHTTP {
     ///   other instances forget the actor.
     private func account(named name: AccountName, evenIfSuspended: Bool = false) throws -> Account {
         if microblog.accounts.isDeleted(name) { throw APIError(.gone, "gone", "this account was deleted") }
-        guard let account = microblog.accounts.account(named: name), account.standing == .active || evenIfSuspended,
+        guard let account = microblog.accounts.account(named: name), account.standing.isShown || evenIfSuspended,
             !account.isStranger
         else { throw Self.nothing }
         return account

@@ -77,15 +77,17 @@ struct AdminAccountRoutes: APIArea {
             try await act(on: try call.account(), call.parameters, as: user)
             return call.respond([:])
         }
-        // Suspended people cannot sign in, as those whom Mastodon calls disabled.
+        // People who are suspended or have left cannot sign in, as those whom Mastodon calls disabled.
         for path in ["unsuspend", "enable"] {
             routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
                 let account = try call.account()
-                guard account.standing == .suspended else {
-                    if path == "unsuspend" { throw APIError.notAllowed }
-                    return call.respond(call.entities.moderatedAccount(account))
+                if account.standing == .suspended {
+                    try await decisions.lift(.suspension, of: account.name, by: .user(user))
+                } else if path == "unsuspend" {
+                    throw APIError.notAllowed
+                } else if account.standing == .left {
+                    try await accounts.formerMembers.bringBack(account.name, by: .user(user))
                 }
-                try await decisions.lift(.suspension, of: account.name, by: .user(user))
                 return call.respond(call.entities.moderatedAccount(try call.account()))
             }
         }
@@ -157,6 +159,7 @@ private struct AccountSelection {
         isLimited = parameters.flag("silenced") || status == "silenced"
         if parameters.flag("active") || status == "active" { standing = .active }
         if parameters.flag("suspended") || status == "suspended" { standing = .suspended }
+        if parameters.flag("disabled") || status == "disabled" { standing = .left }
         let ids = parameters.all("role_ids")
         if !ids.isEmpty { roles = Set(ids) }
         if parameters.flag("staff") || value("permissions") == "staff" {
@@ -168,7 +171,7 @@ private struct AccountSelection {
         // This list has no addresses of people, and no other standings.
         isNobody =
             ["email", "ip", "invited_by"].contains { !value($0).isEmpty }
-            || ["disabled", "sensitized"].contains { parameters.flag($0) || status == $0 }
+            || parameters.flag("sensitized") || status == "sensitized"
     }
 
     func contains(_ account: Account) -> Bool {

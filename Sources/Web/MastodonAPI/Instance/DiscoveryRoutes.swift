@@ -77,7 +77,7 @@ struct DiscoveryRoutes: APIArea {
         }
         guard let name = Self.name(of: resource, context.origin, site),
             let account = accounts.account(named: name),
-            account.standing == .active || site != nil
+            account.standing.isShown || site != nil
         else { throw APIError(.notFound, "not-found", "there is nobody of that name here") }
         let entities = Entities(sources: sources, origin: context.origin.baseURL)
         let (page, id) = (entities.url(account), entities.origin + PagePath.id(ofPerson: account.name))

@@ -29,6 +29,8 @@ enum ActivityText {
             // A restored post has its id as the detail.
             return detail.isEmpty
                 ? say("\(who) lifted the suspension of \(about)") : say("\(who) restored a post by \(about)")
+        case "left": return say("\(who) recorded that \(about) has left")
+        case "returned": return say("\(who) brought \(about) back")
         case "delete": return say("\(who) deleted a post by \(about)")
         case "delete posts": return say("\(who) deleted all posts by \(about)")
         case "delete pictures": return say("\(who) deleted all pictures by \(about)")

@@ -90,7 +90,7 @@ struct AccountListPages: PageArea {
                     name: account.plainName, user: account.name.text,
                     face: Avatar.url(of: account),
                     role: isOrdinary ? nil : account.role.label(say),
-                    isSuspended: account.standing == .suspended, canChoose: isOrdinary,
+                    standing: account.standing.label(say), canChoose: isOrdinary,
                     isChosen: isOrdinary && query["all"] != nil, choose: say("Choose \(account.name)"),
                     figures: say("\(count) posts"),
                     since: say.date(clock.time(of: account.id)))
@@ -108,7 +108,8 @@ struct AdminPeopleView: FramedView {
         var face: String
         /// Nil for ordinary members.
         var role: String?
-        var isSuspended: Bool
+        /// Nil for people who can sign in.
+        var standing: String?
         var canChoose: Bool
         var isChosen: Bool
         /// The label of the checkbox.

@@ -108,6 +108,7 @@ struct Measures: PagePart {
     func forms(about account: Account, at base: String, cited: [CitedRule] = [], _ viewer: Viewer)
         -> [MeasureForm]
     {
+        guard account.standing != .left else { return [] }
         let say = viewer.say
         let (isRemote, rules) = (account.remote != nil, site.ruleChoices(say, cited: cited))
         let spans =

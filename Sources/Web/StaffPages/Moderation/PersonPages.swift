@@ -29,9 +29,44 @@ struct PersonPages: PageArea {
                 return FlashMessage(say("\(name) is signed out everywhere."))
             }
         }
+        addLeaving(to: &routes)
         addProfileClearing(to: &routes)
         addPostDeletion(to: &routes)
         addPictureDeletion(to: &routes)
+    }
+
+    private func addLeaving(to routes: inout Routes) {
+        viewers.onPage(&routes, "/admin/people/:name/left", needs: .admin) { context, viewer, _ in
+            let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
+            var page = await frames.form(
+                say("Has \(account.name) left?"), viewer, action: "/admin/people/\(account.name)/left",
+                button: say("Has left"))
+            page.points = [
+                say("They are signed out everywhere, and get no more mail."),
+                say("They leave all groups. A group that only they own passes to its longest-standing member."),
+                say("Their weekly events end after the next date."),
+                say("Their profile, posts and files stay. They can still download or delete them."),
+            ]
+            if account.standing == .suspended { page.points.append(say("Their suspension ends.")) }
+            page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
+            return .form(page)
+        }
+        routes.on(.post, "/admin/people/:name/left") { context in
+            try await perform(context, needs: .admin) { user, _ in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
+                try await accounts.formerMembers.markAsLeft(name, by: .user(user))
+                try await groups.departures.settle()
+                return FlashMessage(say("\(name) has left, and is signed out everywhere."))
+            }
+        }
+        routes.on(.post, "/admin/people/:name/bring-back") { context in
+            try await perform(context, needs: .admin) { user, _ in
+                let (name, say) = (AccountName(context.parameter("name")), context.language)
+                try await accounts.formerMembers.bringBack(name, by: .user(user))
+                try await groups.departures.settle()
+                return FlashMessage(say("\(name) is a member again."))
+            }
+        }
     }
 
     // MARK: - Actions that need a confirmation, because they cannot be undone
@@ -133,7 +168,8 @@ struct PersonPages: PageArea {
             segment: PagePath.segment(name), isLocal: isLocal, isLimited: decisions.isLimited(name),
             about: (membership + [say("\(counts.posts) posts"), say("\(counts.followers) followers")]).joined(
                 separator: " · "),
-            isSuspended: account.standing == .suspended, reason: reason.isEmpty ? nil : reason, isSelf: isSelf,
+            isSuspended: account.standing == .suspended, reason: reason.isEmpty ? nil : reason,
+            hasLeft: account.standing == .left, isSelf: isSelf,
             canModerate: !isSelf && (account.role < user.role || isAdmin), canAdminister: !isSelf && isAdmin,
             measures: measures.forms(about: account, at: "/admin", viewer),
             roles: Account.Role.allCases.map {
@@ -244,6 +280,7 @@ struct AdminPersonView: FramedView {
     var about: String
     var isSuspended: Bool
     var reason: String?
+    var hasLeft: Bool
     var isSelf: Bool
     /// Moderators can act on people with a lower role, admins on everybody except themselves.
     var canModerate: Bool

@@ -253,6 +253,7 @@ struct BackupsView: FramedView {
                 case .leftOutRecord: say("Left out, because it is beyond a limit or unusable") + ": " + record
                 case .deletedAccount: say("\(name) had deleted their account")
                 case .suspension: say("\(name) was suspended")
+                case .departure: say("\(name) had left")
                 case .role:
                     say(
                         "The role of \(name) had changed: \((Account.Role(rawValue: action.detail) ?? .user).label(say))"

@@ -142,9 +142,13 @@ extension Response {
         let say = Languages.named(form.frame.language) ?? Languages.english
         guard let (problem, status) = Forms.problem(error, say) else { throw error }
         form.problem = problem
-        if let refusal = error as? BlogError, let pass = refusal.suspendedPass {
+        if let refusal = error as? BlogError, let pass = refusal.lockoutPass {
+            if refusal.canDeleteAccount {
+                form.links.insert(
+                    .init(text: say("Delete my account"), url: "\(PagePath.lockedOutDeletion)?pass=\(pass)"), at: 0)
+            }
             form.links.insert(
-                .init(text: say("Download your data"), url: "\(PagePath.suspendedData)?pass=\(pass)"), at: 0)
+                .init(text: say("Download your data"), url: "\(PagePath.lockedOutData)?pass=\(pass)"), at: 0)
             if refusal.canAppeal {
                 form.links.insert(
                     .init(text: say("Appeal the suspension"), url: "\(PagePath.appeal)?pass=\(pass)"), at: 0)

@@ -9,7 +9,8 @@ extension PagePath {
     /// The list that visitors find at `/`.
     static let latest = "/latest"
     static let appeal = "/login/appeal"
-    static let suspendedData = "/login/data"
+    static let lockedOutData = "/login/data"
+    static let lockedOutDeletion = "/login/delete"
 
     /// The path of the post's page. A boost leads to the boosted post.
     static func status(_ status: Status) -> String {

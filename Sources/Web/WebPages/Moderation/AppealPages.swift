@@ -22,7 +22,7 @@ struct AppealPages: PageArea {
             }
         }
         routes.on(.get, PagePath.appeal) { context in
-            try await signInForms.page(ofSuspended: context) { await appealForm($0, pass: $1) }
+            try await signInForms.page(ofLockedOut: context) { await appealForm($0, pass: $1) }
         }
         routes.on(.post, PagePath.appeal) { try await appealSuspension($0) }
         routes.on(.get, "\(PagePath.appeal)/sent") { context in

@@ -161,7 +161,7 @@ struct PersonViews: PagePart {
             nameHTML: HTMLRenderer.html(of: account.displayName ?? account.handle.text, with: emoji),
             user: remoteUsers.shownName(of: account, to: viewer),
             face: Avatar.url(of: account, isLarge: true), header: profile.header.map { "/media/\($0)" },
-            role: isSuspended ? say("suspended") : account.role == .user ? nil : account.role.label(say),
+            role: account.standing.label(say) ?? (account.role == .user ? nil : account.role.label(say)),
             noteHTML: profile.note.isEmpty ? nil : html(account.bio),
             fields: account.formattedFields.map {
                 .init(
@@ -174,7 +174,7 @@ struct PersonViews: PagePart {
                 .init(url: page + $0.rawValue, label: $0.label(say), isCurrent: $0 == tab)
             }, relations: follow + others.filter(\.isSet), more: choices + others.filter { !$0.isSet },
             hasMore: !others.isEmpty,
-            messageURL: others.isEmpty || isSuspended
+            messageURL: others.isEmpty || account.standing != .active
                 ? nil : "/messages/new?to=\(PercentCoding.encode(account.handle.text))")
         if !others.isEmpty {
             let path = PagePath.id(ofPerson: name)
@@ -210,5 +210,16 @@ struct PersonViews: PagePart {
             if known.isBlockingHost, let host = name.host { return say("You blocked \(String(host)).") }
         }
         return tab.emptyText(of: accounts.account(named: name), say)
+    }
+}
+
+extension Account.Standing {
+    /// The words beside the name of somebody who cannot sign in.
+    package func label(_ say: Language) -> String? {
+        switch self {
+        case .suspended: say("suspended")
+        case .left: say("has left")
+        case .active, .deleted: nil
+        }
     }
 }

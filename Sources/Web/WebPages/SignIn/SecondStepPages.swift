@@ -89,7 +89,7 @@ struct SecondStepPages: PageArea {
                     application: context.userAgent, linking: arrival)
             }
             return try await proceed(.done(session), viewer, context, to: back)
-        } catch let refusal as BlogError where refusal.suspendedPass != nil {
+        } catch let refusal as BlogError where refusal.lockoutPass != nil {
             return try .refused(await signInForms.form(viewer, context, back: back), refusal)
         } catch {
             return Response.uncached(

@@ -109,8 +109,8 @@ struct SignInForms: PagePart {
         ]
     }
 
-    /// A page for suspended people. Without a valid pass, they sign in first.
-    func page(ofSuspended context: RequestContext, _ form: (Viewer, _ pass: String) async -> FormPage) async throws
+    /// A page for people who are suspended or have left. Without a valid pass, they sign in first.
+    func page(ofLockedOut context: RequestContext, _ form: (Viewer, _ pass: String) async -> FormPage) async throws
         -> Response
     {
         let (pass, viewer) = (try context.query(allowing: "pass")["pass"] ?? "", try await viewers.viewer(context))

@@ -17,6 +17,8 @@ package final class AccountTable: IndexTable {
     @exclusivity(unchecked) private var sessions: [TokenDigest: SessionRecord] = [:]
 
     @exclusivity(unchecked) private var suspended: Set<AccountName> = []
+    /// The people whose standing is `left`.
+    @exclusivity(unchecked) package private(set) var formerMembers: Set<AccountName> = []
 
     /// How many accounts in `byKey` have each `nameKey`.
     @exclusivity(unchecked) private var nameCounts: [String: Int] = [:]
@@ -68,7 +70,10 @@ package final class AccountTable: IndexTable {
         guard isPresent else {
             guard let key = keysByID.removeValue(forKey: stored.id) else { return nil }
             countName(of: byKey[key], -1)
-            if let account = byKey.removeValue(forKey: key) { suspended.remove(account.name) }
+            if let account = byKey.removeValue(forKey: key) {
+                suspended.remove(account.name)
+                formerMembers.remove(account.name)
+            }
             deleted[key] = nil
             return nil
         }
@@ -81,6 +86,7 @@ package final class AccountTable: IndexTable {
         countName(of: byKey[key], 1)
         deleted[key] = isDeleted ? account : nil
         if account.standing == .suspended { suspended.insert(account.name) } else { suspended.remove(account.name) }
+        if account.standing == .left { formerMembers.insert(account.name) } else { formerMembers.remove(account.name) }
         return account
     }
 
