@@ -9,7 +9,8 @@ struct UserCommand: ParsableCommand {
         commandName: "user", abstract: "Create, suspend and delete accounts, and change their passwords and roles.",
         subcommands: [
             UserCreateCommand.self, UserListCommand.self, UserDisableCommand.self, UserEnableCommand.self,
-            UserLeftCommand.self, UserWarnCommand.self, UserLimitCommand.self, UserUnlimitCommand.self, UserNoteCommand.self,
+            UserLeftCommand.self, UserWarnCommand.self, UserLimitCommand.self, UserUnlimitCommand.self,
+            UserNoteCommand.self,
             UserHistoryCommand.self,
             UserPendingCommand.self, UserApproveCommand.self, UserRejectCommand.self,
             UserPasswordCommand.self, UserRoleCommand.self, UserExportCommand.self, UserDeleteCommand.self,

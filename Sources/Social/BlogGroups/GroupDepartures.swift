@@ -17,7 +17,8 @@ package struct GroupDepartures: BlogService {
             // An earlier round may have passed this group on.
             try await database.catchUp(.local)
             guard let (account, group) = index.read({ Self.find(name, id, in: $0) }) else { continue }
-            let work = account.standing == .left ? dismissal(of: name, from: group) : try await entry(of: name, to: group)
+            let work =
+                account.standing == .left ? dismissal(of: name, from: group) : try await entry(of: name, to: group)
             guard !work.isEmpty else { continue }
             let checks = [
                 .read(space: BlogSpaces.accounts, .init(exactly: account.fields)),

@@ -5,6 +5,8 @@ public enum PictureError: Error, Equatable, Sendable {
     case tooMuchWork
     /// No installed library reads this format.
     case unsupported(PictureFormat)
+    /// The file is complete and its format is known, but the installed library does not understand it.
+    case unknownLayout(PictureFormat)
     case videoOrSound
     case tooManyBytes(limit: Int)
     case tooManyPixels(limit: Int, width: Int, height: Int)
@@ -23,6 +25,8 @@ extension PictureError: CustomStringConvertible {
         case .damaged: "This picture is damaged, or a part of it is missing. Send it again."
         case .tooMuchWork: "This picture cannot be read here: it is damaged, or takes too much work."
         case .unsupported(let format): "This server cannot read \(format.name) pictures. Save it as a JPEG first."
+        case .unknownLayout(let format):
+            "This server cannot read this kind of \(format.name) picture. Save it as a JPEG first."
         case .videoOrSound: "Videos and sounds cannot be posted here, only pictures."
         case .tooManyBytes(let limit):
             "An image has at most \(limit) bytes, and this one has more. Make it smaller first."

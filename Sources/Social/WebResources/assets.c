@@ -31,6 +31,9 @@ static const unsigned char file_drafts_js[] = {
 static const unsigned char file_elsewhere_js[] = {
 #embed "Assets/Script/elsewhere.js"
 };
+static const unsigned char file_files_js[] = {
+#embed "Assets/Script/files.js"
+};
 static const unsigned char file_form_js[] = {
 #embed "Assets/Script/form.js"
 };
@@ -244,6 +247,7 @@ const struct web_resource web_assets[] = {
     {"counter.js", file_counter_js, sizeof file_counter_js},
     {"drafts.js", file_drafts_js, sizeof file_drafts_js},
     {"elsewhere.js", file_elsewhere_js, sizeof file_elsewhere_js},
+    {"files.js", file_files_js, sizeof file_files_js},
     {"form.js", file_form_js, sizeof file_form_js},
     {"frame.js", file_frame_js, sizeof file_frame_js},
     {"gallery.js", file_gallery_js, sizeof file_gallery_js},

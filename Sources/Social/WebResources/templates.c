@@ -166,6 +166,9 @@ static const unsigned char file_groupadding_mustache[] = {
 static const unsigned char file_groupfields_mustache[] = {
 #embed "Templates/groupfields.mustache"
 };
+static const unsigned char file_groupfiles_mustache[] = {
+#embed "Templates/groupfiles.mustache"
+};
 static const unsigned char file_grouphead_mustache[] = {
 #embed "Templates/grouphead.mustache"
 };
@@ -421,6 +424,7 @@ const struct web_resource web_templates[] = {
     {"group.mustache", file_group_mustache, sizeof file_group_mustache},
     {"groupadding.mustache", file_groupadding_mustache, sizeof file_groupadding_mustache},
     {"groupfields.mustache", file_groupfields_mustache, sizeof file_groupfields_mustache},
+    {"groupfiles.mustache", file_groupfiles_mustache, sizeof file_groupfiles_mustache},
     {"grouphead.mustache", file_grouphead_mustache, sizeof file_grouphead_mustache},
     {"grouplink.mustache", file_grouplink_mustache, sizeof file_grouplink_mustache},
     {"groupmembers.mustache", file_groupmembers_mustache, sizeof file_groupmembers_mustache},

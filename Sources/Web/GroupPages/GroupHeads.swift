@@ -9,6 +9,7 @@ import WebPages
 /// The pages of one group, by the ends of their paths.
 enum GroupPage: String {
     case posts = ""
+    case files = "/files"
     case members = "/members"
     case adding = "/add"
     case link = "/link"
@@ -19,6 +20,7 @@ enum GroupPage: String {
     func label(_ say: Language) -> String {
         switch self {
         case .posts: say("Posts")
+        case .files: say("Files")
         case .members: say("Members")
         case .adding: say("Add people")
         case .link: say("Invite")
@@ -63,6 +65,7 @@ struct GroupHeads: PagePart {
                 url: own.path(group.id), label: own.label(say), isCurrent: own == (page == .adding ? .members : page))
         }
         var tabs = [tab(.posts)]
+        if group.mayRead { tabs.append(tab(.files)) }
         if group.showsMembers { tabs.append(tab(.members)) }
         if group.mayChangeMembers { tabs.append(tab(.link)) }
         if group.isMember || group.mayManage { tabs.append(tab(.settings)) }

@@ -9,6 +9,7 @@ package enum GroupPages {
             GroupSettingsPages(parts: parts),
             // The first route that matches answers, and `/groups/:id` also matches `/groups/new` above.
             GroupTimelinePages(parts: parts),
+            GroupFilePages(parts: parts),
             GroupMemberPages(parts: parts),
             GroupAddingPages(parts: parts),
             GroupLinkPages(parts: parts),

@@ -144,7 +144,8 @@ extension PostService {
             guard account.standing == .active, !hasFailed else {
                 try await hold(later)
                 let lockout =
-                    account.standing == .left ? Phrase("You had left this site.") : Phrase("Your account was suspended.")
+                    account.standing == .left
+                    ? Phrase("You had left this site.") : Phrase("Your account was suspended.")
                 await tellAuthor(of: later, hasFailed ? Phrase("Its file could not be converted.") : lockout)
                 return false
             }

@@ -44,9 +44,12 @@ package struct GroupFeeds {
 
     // MARK: - Posts
 
-    package func page(of id: GroupID, for reader: Reader?, _ page: StatusPage) -> PageIDs {
+    package func page(of id: GroupID, for reader: Reader?, _ page: StatusPage, onlyWithPDFs: Bool = false) -> PageIDs {
         guard let reader, state.groups[id]?.mayRead(reader.name) == true else { return page.merge([]) }
-        return page.merge([state.groups.posts(in: id)], where: state.listings.isListedInGroup(for: reader))
+        let isListed = state.listings.isListedInGroup(for: reader)
+        return page.merge([state.groups.posts(in: id)]) {
+            (!onlyWithPDFs || state.details(of: $0)?.hasPDF == true) && isListed($0)
+        }
     }
 
     /// The number of other people's posts that a member has not seen in a group.

@@ -30,12 +30,9 @@ extension PictureService {
     /// The formats that this server reads, as far as it knows by now.
     package var pictureFormats: [PictureFormat] { Self.formats(processor.knownAbilities) }
 
-    /// The picture types that people can choose, for the `accept` attribute of a form. HEIC is also there by its file extension, because not all
-    /// browsers know its type. If it is missing, phones send a JPEG instead.
-    package var pictureTypes: String {
-        let formats = pictureFormats
-        return (formats.flatMap(\.types) + (formats.contains(.heic) ? [".heic"] : [])).joined(separator: ",")
-    }
+    /// The picture types that people can choose, for the `accept` attribute of a form. HEIC is left out, so that iPhones send a JPEG
+    /// instead: their HEIC files can be newer than this server's libheif.
+    package var pictureTypes: String { pictureFormats.filter { $0 != .heic }.flatMap(\.types).joined(separator: ",") }
 
     private static func formats(_ abilities: PictureAbilities?) -> [PictureFormat] {
         PictureFormat.allCases.filter { abilities?.formats.contains($0) ?? $0.isShown }
@@ -160,6 +157,8 @@ extension BlogError {
             case .tooMuchWork: Phrase("This picture cannot be read here: it is damaged or too complex.")
             case .unsupported(let format):
                 Phrase("This server cannot read \(format.name) pictures. Save it as a JPEG first.")
+            case .unknownLayout(let format):
+                Phrase("This server cannot read this kind of \(format.name) picture. Save it as a JPEG first.")
             case .videoOrSound: Phrase("Videos and audio cannot be posted here, only pictures.")
             case .tooManyBytes(let limit):
                 Phrase("A picture has at most \(limit >> 20) MB, and this one has more. Make it smaller first.")

@@ -53,5 +53,7 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
 }
 
 extension BlogError {
-    package static func hasLeft(_ name: AccountName) -> BlogError { BlogError(.invalid, "@\(name) has left this site.") }
+    package static func hasLeft(_ name: AccountName) -> BlogError {
+        BlogError(.invalid, "@\(name) has left this site.")
+    }
 }

@@ -40,6 +40,8 @@ package struct FileLabel: Hashable, Sendable {
 }
 
 extension PostDetails {
+    package var hasPDF: Bool { attachments.contains { $0.label != nil } }
+
     /// The attachments that apps and other instances can show.
     package var attachmentsWithoutPDFs: [AttachedPicture] { attachments.filter { $0.label == nil } }
 

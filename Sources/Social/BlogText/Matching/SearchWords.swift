@@ -86,12 +86,13 @@ package enum SearchWords {
 
 /// A property of a post that people can search for.
 @usableFromInline package enum PostTrait: String, CaseIterable, Sendable {
-    case media, video, audio, poll, link, reply, quote, sensitive
+    case media, video, audio, file, poll, link, reply, quote, sensitive
 
     /// By the names that Mastodon and X have for them. Both write some of them after `has:`, and some after `is:` or `filter:`.
     package static let named: [String: PostTrait] = [
         "media": .media, "image": .media, "images": .media, "poll": .poll, "polls": .poll, "link": .link,
         "links": .link, "embed": .link, "reply": .reply, "replies": .reply, "quote": .quote, "quotes": .quote,
-        "sensitive": .sensitive, "video": .video, "videos": .video, "audio": .audio,
+        "sensitive": .sensitive, "video": .video, "videos": .video, "audio": .audio, "file": .file, "files": .file,
+        "pdf": .file,
     ]
 }

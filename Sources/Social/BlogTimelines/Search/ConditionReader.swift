@@ -127,7 +127,7 @@ struct ConditionReader {
 
     private static func help(_ name: Name, _ spelling: String) -> Phrase {
         switch name {
-        case .has: Phrase("“\(spelling):” needs one of these words: media, poll, link, reply, quote, sensitive.")
+        case .has: Phrase("“\(spelling):” needs one of these words: media, file, poll, link, reply, quote, sensitive.")
         case .language: Phrase("A language is a short code such as en.")
         default: Phrase("“\(spelling):” needs a year, a month or a day, such as 2026, 2026-05 or 2026-05-31.")
         }

@@ -24,6 +24,7 @@ extension SearchIndex {
         if try await thread.run({ [file, readiness] in try file.open { readiness.stage = .upgrading } }) {
             nextCompaction.withLock { $0 = min($0, .now + Self.earlyCompaction) }
         }
+        try await write { try $0.reviewOutdatedRows() }
         var progress = try await write { try $0.searchProgress() }
         var hasResumed = false
         while !Task.isCancelled {

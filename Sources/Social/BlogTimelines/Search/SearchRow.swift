@@ -6,6 +6,9 @@ import TupleSpace
 
 /// The columns of a post in the search index.
 struct SearchRow: Equatable, Sendable {
+    /// Raise this when the same post gets other words or signs. All rows are then reviewed, while searches go on.
+    static let version: Int64 = 1
+
     /// What the author's facts say about a post, and where its tuple is.
     struct Facts: Sendable {
         /// Nil for a public post, whose tuple has the post's id.
@@ -19,7 +22,7 @@ struct SearchRow: Equatable, Sendable {
     /// The words of the post. If it ends like a quote and is none, the address comes last, behind `SearchWords.end`.
     var message: String
     var topic: String
-    /// The words of its warning and of its pictures' descriptions.
+    /// The words of its warning, of its pictures' descriptions and of its files' names.
     var beside: String
     var user: String
     /// A sign for each property of the post's tuple, such as a link.
@@ -71,6 +74,7 @@ extension PostDetails {
     fileprivate func searchWords(beside message: String) -> String {
         let texts: [String] =
             [warning, wordsDividedByMarkup(in: message)] + attachments.map(\.description)
+            + attachments.compactMap { $0.label?.name }
             + (remote?.listedHashtags ?? []).map { "#\($0)" }
         return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
     }
@@ -96,7 +100,7 @@ extension PostDetails {
         let traits: [PostTrait?] = [
             attachments.contains { $0.kind.traits.presentation == .videoPlayer } ? .video : nil,
             attachments.contains { $0.kind.traits.presentation == .audioPlayer } ? .audio : nil,
-            attachments.isEmpty ? nil : .media, question == nil ? nil : .poll,
+            hasPDF ? .file : nil, attachments.isEmpty ? nil : .media, question == nil ? nil : .poll,
             isSensitive || !warning.isEmpty ? .sensitive : nil,
         ]
         let signs = traits.map { $0.map(SearchWords.sign(of:)) } + [language.map(SearchWords.sign(ofLanguage:))]

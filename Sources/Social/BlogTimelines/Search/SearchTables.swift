@@ -37,6 +37,12 @@ extension SQLiteDatabase {
 
     private static let columns = "message, topic, beside, user, traits, claimed"
 
+    /// Starts a review if the rows are of another `SearchRow.version`.
+    func reviewOutdatedRows() throws(StorageError) {
+        guard try run("PRAGMA user_version") != [SearchRow.version] else { return }
+        try execute("UPDATE following SET reviewed = 0; PRAGMA user_version = \(SearchRow.version)")
+    }
+
     func searchProgress() throws(StorageError) -> SearchProgress {
         var progress = SearchProgress()
         try forEachRow("SELECT identity, syncs, reviewed, is_built FROM following") { row in

@@ -17,6 +17,8 @@ package enum PostSelection: Sendable {
     case some(PostConditions, topic: String? = nil)
     case list(TupleID)
     case group(GroupID)
+    /// A group's posts that have a PDF.
+    case files(in: GroupID)
     /// The posts that quote a post.
     case quotes(of: TupleID)
     case favourites, bookmarks
@@ -24,7 +26,7 @@ package enum PostSelection: Sendable {
     /// The place whose filters apply; nil for the reader's own collections, which are not filtered.
     package var place: PostFilter.Place? {
         switch self {
-        case .home, .homeInApps, .list, .group: .home
+        case .home, .homeInApps, .list, .group, .files: .home
         case .everything, .topic, .some: .public
         case .by: .account
         case .quotes: .thread
@@ -138,6 +140,7 @@ extension TimelineService {
         case .some(let conditions, let topic):
             return state.timelines.posts(under: topic, with: conditions, for: reader, page)
         case .group(let group): return state.groupFeeds.page(of: group, for: reader, page)
+        case .files(let group): return state.groupFeeds.page(of: group, for: reader, page, onlyWithPDFs: true)
         case .list(let list): return state.listTimelines.posts(onList: list, of: reader.name ?? "", page)
         case .by(
             let author, let withoutReplies, let withoutBoosts, let onlyImages, let withoutSensitive, let withoutDirect,

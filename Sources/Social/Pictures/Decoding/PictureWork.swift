@@ -21,12 +21,24 @@ struct PictureWork {
             guard format.isShown else { throw .unreadable }
             return try run(bytes, format, request, failingOn: .none)
         }
+        if converted != nil { return try convert(bytes, format, request) }
         // libvips does not notice all missing pixels, so check the file first.
-        let file =
-            try converted == nil ? PictureFile(bytes, pixelLimit: ProcessedPicture.pixelLimit).bytes : bytes
+        let file = try PictureFile(bytes, pixelLimit: ProcessedPicture.pixelLimit).bytes
         var made = try run(file, format, request, failingOn: .truncated)
         if made.full.bytes.isEmpty { made.full.bytes = file }
         return made
+    }
+
+    /// Reads a HEIC or AVIF. If libheif refuses a complete file, it gets a simplified one.
+    private static func convert(_ bytes: [UInt8], _ format: PictureFormat, _ request: PictureRequest)
+        throws(PictureError) -> ProcessedPicture
+    {
+        do { return try run(bytes, format, request, failingOn: .truncated) } catch {
+            guard error == .damaged, let container = HEIFContainer(bytes) else { throw error }
+            do { return try run(container.withoutSharedReferences, format, request, failingOn: .truncated) } catch {
+                throw error == .damaged ? .unknownLayout(format) : error
+            }
+        }
     }
 
     private static func run(

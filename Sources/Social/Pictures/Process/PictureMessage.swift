@@ -49,6 +49,7 @@ extension PictureError {
             case .damaged: "damaged"
             case .tooMuchWork: "work"
             case .unsupported(let format): "format \(format.rawValue)"
+            case .unknownLayout(let format): "layout \(format.rawValue)"
             case .videoOrSound: "video"
             case .tooManyBytes(let limit): "bytes \(limit)"
             case .tooManyPixels(let limit, let width, let height): "pixels \(limit) \(width) \(height)"
@@ -64,6 +65,8 @@ extension PictureError {
         case ("work", _): self = .tooMuchWork
         case ("format", _):
             self = PictureFormat(rawValue: String(words.last ?? "")).map { .unsupported($0) } ?? .unreadable
+        case ("layout", _):
+            self = PictureFormat(rawValue: String(words.last ?? "")).map { .unknownLayout($0) } ?? .unreadable
         case ("video", _): self = .videoOrSound
         case ("bytes", 1): self = .tooManyBytes(limit: numbers[0])
         case ("pixels", 3): self = .tooManyPixels(limit: numbers[0], width: numbers[1], height: numbers[2])

@@ -24,3 +24,14 @@ extension Account.Role {
         }
     }
 }
+
+extension Account.Standing {
+    /// The words beside the name of somebody who cannot sign in.
+    package func label(_ say: Language) -> String? {
+        switch self {
+        case .suspended: say("suspended")
+        case .left: say("has left")
+        case .active, .deleted: nil
+        }
+    }
+}

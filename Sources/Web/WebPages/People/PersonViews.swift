@@ -212,14 +212,3 @@ struct PersonViews: PagePart {
         return tab.emptyText(of: accounts.account(named: name), say)
     }
 }
-
-extension Account.Standing {
-    /// The words beside the name of somebody who cannot sign in.
-    package func label(_ say: Language) -> String? {
-        switch self {
-        case .suspended: say("suspended")
-        case .left: say("has left")
-        case .active, .deleted: nil
-        }
-    }
-}

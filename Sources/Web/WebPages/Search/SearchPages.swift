@@ -102,7 +102,7 @@ struct SearchPages: PageArea {
         let say = viewer.say
         let own = [Choice(value: "from:me", label: say("By me")), Choice(value: "to:me", label: say("To me"))]
         return [
-            Choice(value: "has:media", label: say("With media")),
+            Choice(value: "has:media", label: say("With media")), Choice(value: "has:file", label: say("With a PDF")),
             Choice(value: "has:link", label: say("With a link")), Choice(value: "has:poll", label: say("With a poll")),
         ] + (viewer.user == nil ? [] : own)
     }

@@ -36,7 +36,9 @@ struct LockedOutPages: PageArea {
             say("Delete my account"), viewer, action: PagePath.lockedOutDeletion, button: say("Delete my account"),
             hidden: [("pass", pass)])
         page.paragraphs = [
-            say("This deletes your profile and all your posts, messages and files, also in groups. This can’t be undone.")
+            say(
+                "This deletes your profile and all your posts, messages and files, also in groups. This can’t be undone."
+            )
         ]
         page.links = [.init(text: say("Download your data"), url: "\(PagePath.lockedOutData)?pass=\(pass)")]
         return page

@@ -1,0 +1,61 @@
+/// The boxes of a HEIC or AVIF file (ISO 14496-12, 4.2).
+package struct HEIFContainer {
+    private struct Box {
+        let type: String
+        let start: Int
+        let content: Range<Int>
+    }
+
+    private let file: PictureFile.Bytes
+    /// The boxes in `meta`, which describe the pictures.
+    private let descriptions: [Box]
+
+    /// Nil if the file was cut short.
+    package init?(_ bytes: [UInt8]) {
+        file = PictureFile.Bytes(bytes)
+        guard let boxes = Self.boxes(in: bytes.indices, of: file), boxes.contains(where: { $0.type == "mdat" }),
+            let meta = boxes.first(where: { $0.type == "meta" }),
+            let descriptions = Self.boxes(in: meta.content.dropFirst(4), of: file)
+        else { return nil }
+        self.descriptions = descriptions
+    }
+
+    /// The file in which metadata, thumbnails and auxiliary pictures count only if they belong to the main picture alone.
+    ///
+    /// Since iOS 18, they also belong to a photo's HDR version, and libheif before 1.18 then refuses the whole file.
+    /// Such references get a type that readers ignore, so no offset changes.
+    package var withoutSharedReferences: [UInt8] {
+        var bytes = file.bytes
+        guard let primary = descriptions.first(where: { $0.type == "pitm" }),
+            let table = descriptions.first(where: { $0.type == "iref" })
+        else { return bytes }
+        let (main, size) = (file.big(primary.content.lowerBound + 4, idSize(in: primary)), idSize(in: table))
+        for reference in Self.boxes(in: table.content.dropFirst(4), of: file) ?? []
+        where ["cdsc", "thmb", "auxl"].contains(reference.type) {
+            // A reference has its source, the number of its targets, and these (ISO 14496-12, 8.11.12).
+            let count = reference.content.lowerBound + size
+            guard file.big(count, 2) != 1 || file.big(count + 2, size) != main else { continue }
+            bytes.replaceSubrange((reference.start + 4)..<(reference.start + 8), with: "free".utf8)
+        }
+        return bytes
+    }
+
+    /// The bytes of an item's id, which depend on the box's version.
+    private func idSize(in box: Box) -> Int { file.big(box.content.lowerBound, 1) == 0 ? 2 : 4 }
+
+    /// Nil if a box reaches beyond the range. Some phones append a few bytes, which are ignored.
+    private static func boxes(in range: Range<Int>, of file: PictureFile.Bytes) -> [Box]? {
+        var (boxes, start) = ([Box](), range.lowerBound)
+        while start + 8 <= range.upperBound {
+            guard let stated = file.big(start, 4), let type = file.text(start + 4, 4) else { return nil }
+            // The length 0 means the rest of the file, and 1 means that eight more bytes have the length.
+            let (header, rest) = (stated == 1 ? 16 : 8, range.upperBound - start)
+            guard let length = stated == 0 ? rest : stated == 1 ? file.big(start + 8, 8) : stated,
+                length >= header, length <= rest
+            else { return nil }
+            boxes.append(Box(type: type, start: start, content: (start + header)..<(start + length)))
+            start += length
+        }
+        return boxes
+    }
+}
