@@ -133,6 +133,36 @@ def reach_everything(page):
     expect(page.locator(".quiet").first).to_have_css("color", colour)
 
 
+# An app on an iPhone's Home Screen, whose share sheet only notes what it gets.
+HOME_SCREEN = """navigator.standalone = true
+    navigator.canShare = () => true
+    navigator.share = async ({ files: [file] }) => { window.shared = [file.name, file.type, await file.text()] }"""
+
+
+def open_a_pdf(browser, page):
+    content = "%PDF-1.7\nThe minutes\n%%EOF\n"
+    page.goto(f"{HERE}/compose")
+    page.locator("[name=picture1]").set_input_files({"name": "Minutes.pdf", "mimeType": "application/pdf", "buffer": content.encode()})
+    say(page, "Our meeting")
+    with page.expect_download():
+        page.get_by_role("link", name="Minutes.pdf").click()
+    context = browser.new_context(storage_state=page.context.storage_state(), viewport=PHONE, service_workers="block")
+    context.add_init_script(HOME_SCREEN)
+    app = context.new_page()
+    app.goto(f"{HERE}/latest")
+    link, dialog = app.get_by_role("link", name="Minutes.pdf"), app.get_by_role("dialog", name="Minutes.pdf")
+    link.click()
+    dialog.get_by_role("button", name="Open or save").click()
+    assert app.wait_for_function("() => window.shared").json_value() == ["Minutes.pdf", "application/pdf", content]
+    check_access(app, "a PDF")
+    dialog.get_by_role("button", name="Close").click()
+    expect(link).to_be_focused()
+    context.set_offline(True)
+    link.click()
+    expect(dialog).to_contain_text("could not be opened")
+    context.close()
+
+
 with sync_playwright() as playwright:
     browser = launch(playwright)
     alice = browser.new_context(viewport=DESKTOP).new_page()
@@ -149,5 +179,6 @@ with sync_playwright() as playwright:
     recognize_a_remote_animation(alice)
     see_icons_in_menus(alice)
     reach_everything(alice)
+    open_a_pdf(browser, alice)
     browser.close()
 print("all is well")

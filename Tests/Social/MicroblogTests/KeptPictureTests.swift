@@ -257,17 +257,15 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "forms offer a phone's HEIC where it can be read")
+        "forms do not ask for HEIC even where it can be read, so that iPhones send a JPEG")
     func offered() async throws {
         try await TestMicroblog.use {
             $0.pictures = Self.processor
         } _: { test in
-            try await eventually("it has been looked up") {
-                test.microblog.pictures.pictureTypes.contains(",image/heic,image/heif,")
-                    && test.microblog.pictures.pictureTypes.hasSuffix(",.heic")
-            }
+            let pictures = test.microblog.pictures
+            try await eventually("it has been looked up") { pictures.pictureFormats.contains(.heic) }
+            #expect(pictures.pictureTypes.contains("image/jpeg") && !pictures.pictureTypes.contains("hei"))
         }
-        try await TestMicroblog.use { test in #expect(!test.microblog.pictures.pictureTypes.contains("heic")) }
     }
 
     @Test("uploads are limited in total size, in requests per user, and by free disk space")

@@ -35,7 +35,7 @@ struct OperatorActionTests {
         }
     }
 
-    enum SignOut: CaseIterable { case suspension, decision, newPassword, deletion, spamWave }
+    enum SignOut: CaseIterable { case suspension, decision, departure, newPassword, deletion, spamWave }
 
     @Test("Signing a user out ends their browser session and its push subscription", arguments: SignOut.allCases)
     func signingOut(by action: SignOut) async throws {
@@ -43,6 +43,7 @@ struct OperatorActionTests {
             switch action {
             case .suspension: _ = try await command.accounts.change("bob", byOperator: Self.name, standing: .suspended)
             case .decision: try await command.decisions.decide(Measure(.suspension), about: "bob", by: Self.staff)
+            case .departure: try await command.accounts.formerMembers.markAsLeft("bob", by: Self.staff)
             case .newPassword:
                 _ = try await command.sessions.resetPassword(
                     of: "bob", to: "another horse, another day", byOperator: Self.name)

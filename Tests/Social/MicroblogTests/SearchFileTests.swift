@@ -102,6 +102,24 @@ struct SearchFileTests {
         #expect(machine.log == [])
     }
 
+    @Test("reviews the rows that an earlier release wrote, and keeps its file")
+    func earlierRows() async throws {
+        let machine = try Machine()
+        let post = try await machine.post("needle")
+        try await machine.withIndex { index in
+            try await machine.run(kept: index) { words in
+                try await waitUntil(words, finds: "needle", in: [post])
+                try await compact(words)
+            }
+            try machine.database().execute(
+                "UPDATE posts_0 SET message = 'hay'; CREATE TABLE witness (a); PRAGMA user_version = 0")
+            #expect(try machine.database().checkpoint())
+            try await machine.run(kept: index) { try await waitUntil($0, finds: "needle", in: [post]) }
+            #expect(try machine.database().run("SELECT count(*) FROM witness") == [0])
+        }
+        #expect(machine.log == [])
+    }
+
     @Test("gets the posts again that a power cut has taken", arguments: UInt64(1)...6)
     func powerCut(seed: UInt64) async throws {
         let machine = try Machine(seed: seed)

@@ -85,7 +85,8 @@ struct PictureProcessTests {
             #expect(throws: PictureError.self, "\(text)") { try ProcessedPicture(message: Array(text.utf8)) }
         }
         for refusal in [
-            PictureError.unreadable, .damaged, .tooMuchWork, .unsupported(.avif), .videoOrSound,
+            PictureError.unreadable, .damaged, .tooMuchWork, .unsupported(.avif), .unknownLayout(.heic),
+            .videoOrSound,
             .tooManyBytes(limit: 7),
             .tooManyPixels(limit: 3, width: 2, height: 4), .refused("It is too long."),
         ] {

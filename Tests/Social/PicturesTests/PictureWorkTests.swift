@@ -37,6 +37,20 @@ struct PictureWorkTests {
         #expect(full.bytes.starts(with: [0xff, 0xd8]))
     }
 
+    @Test("a newer iPhone's photo, whose metadata also describes its HDR version, becomes a JPEG")
+    func newerPhone() throws {
+        let full = try make(.newerPhone).full
+        #expect((full.format, full.width, full.height) == (.jpeg, 64, 64))
+    }
+
+    @Test("a HEIC that libheif refuses is called damaged only if a part of it is missing")
+    func unknownLayout() throws {
+        var file = try Sample.phone.bytes
+        #expect(throws: PictureError.damaged) { try PictureWork.run(file.dropLast(15), PictureRequest(.post)) }
+        file.replaceSubrange(try #require(file.firstRange(of: "hvc1".utf8)), with: "new1".utf8)
+        #expect(throws: PictureError.unknownLayout(.heic)) { try PictureWork.run(file, PictureRequest(.post)) }
+    }
+
     @Test(
         "a phone's sticker stays transparent, in a format that browsers show", arguments: [Sample.sticker, .webSticker])
     func sticker(sample: Sample) throws {

@@ -10,6 +10,8 @@ enum Sample: String, CaseIterable {
     case progressive = "progressive.jpg"
     /// 64 by 48 pixels.
     case phone = "photo.heic"
+    /// 64 by 64 pixels. Its Exif data also describes an item `tmap`, as in the photos of iOS 18.
+    case newerPhone = "newer.heic"
     /// 40 by 30 pixels: a red disc with nothing around it.
     case sticker = "sticker.heic"
     /// The same as an AVIF.

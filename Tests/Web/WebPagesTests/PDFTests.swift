@@ -12,9 +12,11 @@ import TupleSpace
 struct PDFTests {
     private let pdf = "%PDF-1.7\nThe minutes\n%%EOF\n"
 
-    private func post(_ content: String, named name: String, by author: TestBrowser) async throws -> RawClient.Reply {
+    private func post(_ content: String, named name: String, by author: TestBrowser, text: String = "Our meeting")
+        async throws -> RawClient.Reply
+    {
         let head = "--xyz\r\nContent-Disposition: form-data; name="
-        let fields = [("token", try await author.token()), ("message", "Our meeting")]
+        let fields = [("token", try await author.token()), ("message", text)]
         var body = fields.map { "\(head)\"\($0)\"\r\n\r\n\($1)\r\n" }.joined()
         body += "\(head)\"picture2\"; filename=\"\(name)\"\r\n\r\n\(content)\r\n"
         let headers = ["Cookie": author.cookie, "Content-Type": "multipart/form-data; boundary=xyz"]
@@ -40,6 +42,34 @@ struct PDFTests {
                     == #"attachment; filename="<M_rz>.pdf"; filename*=UTF-8''%3CM%C3%A4rz%3E.pdf"#)
             for path in ["/media/\(id)", "/media/\(id)/small"] { #expect(try await client.get(path).status == 404) }
             #expect(try await client.get("/files/7").status == 303)
+        }
+    }
+
+    @Test("is found by each word of its name", arguments: ["Minutes März 2026.pdf", "minutes_März-2026.v2.PDF"])
+    func search(name: String) async throws {
+        try await Club.use { club in
+            try await club.alice.post("Our meeting has no file")
+            #expect(try await post(pdf, named: name, by: club.alice.browser).status == 303)
+            _ = try await club.bob.browser.wait(for: "/files/", at: "/search?q=meeting")
+            for query in ["minutes", "marz+minutes", "2026", "has:file"] {
+                #expect(try await club.bob.browser.page("/search?q=\(query)").posts.count == 1, "\(query)")
+            }
+        }
+    }
+
+    @Test("is listed among its group's files, for the members alone")
+    func filesOfGroup() async throws {
+        try await Club.use { club in
+            let group = try await club.alice.found("Choir", with: "bob")
+            let posts = [("Old", "!choir April"), ("Flyer", "For everybody"), ("New", "!choir May")]
+            for (name, text) in posts {
+                #expect(try await post(pdf, named: name, by: club.alice.browser, text: text).status == 303)
+            }
+            try await club.alice.post("!choir No file")
+            let tab = try #require(try await club.bob.browser.page(group).links.first { $0.text == "Files" })
+            let files = try await club.bob.browser.page(tab.address).links.filter { $0.address.hasPrefix("/files/") }
+            #expect(files.map(\.text) == ["New.pdf 1 kB", "Old.pdf 1 kB"])
+            #expect(try await club.carol.browser.get(tab.address).status == 404)
         }
     }
 

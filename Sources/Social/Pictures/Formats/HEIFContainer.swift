@@ -33,8 +33,8 @@ package struct HEIFContainer {
         for reference in Self.boxes(in: table.content.dropFirst(4), of: file) ?? []
         where ["cdsc", "thmb", "auxl"].contains(reference.type) {
             // A reference has its source, the number of its targets, and these (ISO 14496-12, 8.11.12).
-            let count = reference.content.lowerBound + size
-            guard file.big(count, 2) != 1 || file.big(count + 2, size) != main else { continue }
+            let hasOneTarget = reference.content.count == size + 2 + size
+            if hasOneTarget, file.big(reference.content.upperBound - size, size) == main { continue }
             bytes.replaceSubrange((reference.start + 4)..<(reference.start + 8), with: "free".utf8)
         }
         return bytes

@@ -11,8 +11,25 @@ extension FuzzTarget {
             let again = try? PictureFile(tamper(picture.bytes))
             try require(again == picture, "what is kept of a picture is another one: \(picture)")
             return .accepted
-        }
+        },
+        FuzzTarget("heif-container", decoders: ["Pictures.HEIFContainer.init(_:)"], seeds: containerSeeds) {
+            bytes, tamper in
+            guard let simple = HEIFContainer([UInt8](bytes))?.withoutSharedReferences else { return .refused }
+            try require(simple.count == bytes.count, "the offsets in the file have changed")
+            try require(HEIFContainer(tamper(simple))?.withoutSharedReferences == simple, "a second pass changes it")
+            return .accepted
+        },
     ]
+
+    /// The boxes of a file whose metadata belongs to two pictures.
+    private static func containerSeeds() -> [[UInt8]] {
+        func box(_ type: String, _ content: [UInt8]) -> [UInt8] {
+            PictureFile.bigEndian(UInt32(content.count + 8)) + Array(type.utf8) + content
+        }
+        let version: [UInt8] = [0, 0, 0, 0]
+        let references = box("iref", version + box("cdsc", [0, 2, 0, 2, 0, 1, 0, 3]))
+        return [box("meta", version + box("pitm", version + [0, 1]) + references) + box("mdat", [1])]
+    }
 
     /// A picture of one or a few pixels in each format.
     private static func pictureSeeds() -> [[UInt8]] {
