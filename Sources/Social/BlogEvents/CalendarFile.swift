@@ -7,6 +7,8 @@ struct CalendarFile {
         var plan: EventPlan
         var title: String
         var description: String
+        /// Whether the date leaves its time free for others.
+        var isFree: Bool
         /// Stays the same for all versions, so that a calendar replaces its entry.
         var uid: String
         var url: String
@@ -44,7 +46,8 @@ struct CalendarFile {
             "DTSTART:\(utc(plan.start.moment))", "DTEND:\(utc(plan.lastMoment))",
             "SUMMARY:\(escaped(entry.title))", "DESCRIPTION:\(escaped(entry.description))",
             plan.occasion.place.isEmpty ? nil : "LOCATION:\(escaped(plan.occasion.place))", "URL:\(entry.url)",
-            "STATUS:\(plan.isCancelled ? "CANCELLED" : "CONFIRMED")", "END:VEVENT",
+            "STATUS:\(plan.isCancelled ? "CANCELLED" : "CONFIRMED")",
+            entry.isFree ? "TRANSP:TRANSPARENT" : nil, "END:VEVENT",
         ]
         return lines.compactMap { $0 }
     }

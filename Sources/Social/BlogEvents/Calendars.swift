@@ -66,20 +66,36 @@ package struct Calendars: BlogService {
         return try await timelines.statuses((past + coming).map(\.post), for: .member(name)).compactMap(ShownEvent.init)
     }
 
-    /// - Parameter url: gives the address of an event's page.
-    package func file(of events: [ShownEvent], named name: String?, url: (TupleID) -> String) -> String {
-        CalendarFile(name: name, entries: events.map { entry(of: $0, at: url($0.id)) }).text
+    /// - Parameters:
+    ///   - reader: the person whose answers the events have.
+    ///   - url: gives the address of an event's page.
+    package func file(of dates: [AgendaDate], for reader: AccountName?, named name: String?, url: (TupleID) -> String)
+        -> String
+    {
+        CalendarFile(name: name, entries: dates.map { entry(of: $0, for: reader, at: url($0.event.id)) }).text
     }
 
-    private func entry(of event: ShownEvent, at url: String) -> CalendarFile.Entry {
-        let post = event.post
-        let changed = max(clock.time(of: post.edited ?? event.id), event.plan.corrected ?? .epoch)
-        // The number of edits alone would go back with a restore, and two edits can be in the same second.
-        let edits = index.read { $0.claims.newestEdits(of: event.id, upTo: 1_000).count }
+    private func entry(of date: AgendaDate, for reader: AccountName?, at url: String) -> CalendarFile.Entry {
+        let (event, plan, post) = (date.event, date.plan, date.event.post)
+        let (edits, answer) = index.read { state in
+            (
+                state.claims.newestEdits(of: event.id, upTo: 1_000).count,
+                date.isCalculated ? nil : reader.flatMap { state.polls.vote(in: event.id, by: $0)?.id }
+            )
+        }
+        let changed = max(
+            clock.time(of: max(post.edited ?? event.id, answer ?? .zero)), event.plan.corrected ?? .epoch)
+        let origin = plan.slot?.origin ?? event.id
+        // The number of edits alone would go back with a restore or a new post, and two edits can be in the same second.
+        let sequence =
+            Int(changed.since(clock.time(of: origin)).wholeSeconds) + edits + (event.plan.corrected == nil ? 0 : 1)
+        let group = post.group.flatMap { $0.id == .everybody || $0.title.isEmpty ? nil : "\($0.title): " }
+        let reason = plan.reason.isEmpty ? "" : "❌ \(plan.reason)\n\n"
         return CalendarFile.Entry(
-            plan: event.plan, title: event.title, description: post.details.withoutMarkup(post.shownText),
-            uid: "starling-\(event.status.account.id)-\(event.id)", url: url, changed: changed,
-            sequence: Int(changed.since(clock.time(of: event.id)).wholeSeconds) + edits
-                + (event.plan.corrected == nil ? 0 : 1))
+            plan: plan, title: (group ?? "") + event.title,
+            description: reason + post.details.withoutMarkup(post.shownText),
+            isFree: plan.isCancelled || !date.isCalculated && event.answer == .notComing,
+            uid: "starling-\(event.status.account.id)-\(origin)" + (plan.slot.map { "-\($0.day)" } ?? ""), url: url,
+            changed: changed, sequence: sequence)
     }
 }

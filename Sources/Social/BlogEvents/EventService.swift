@@ -3,6 +3,8 @@ import BlogIndexing
 import BlogModel
 import BlogStore
 import BlogTimelines
+import BlogText
+import Localization
 import TupleSpace
 import ZoneInfo
 
@@ -14,6 +16,13 @@ package struct ShownEvent: Sendable {
     package var id: TupleID { status.id }
     package var post: PostContent { status.original.post }
     package var title: String { post.details.eventTitle(in: post.shownText) }
+    /// The reader's answer.
+    package var answer: EventAnswer? { post.results?.ownChoices.first.flatMap(EventAnswer.init(rawValue:)) }
+
+    /// Whether the reader is the event's author, or owns its group.
+    package func isOrganized(by name: AccountName) -> Bool {
+        !post.readerState[.isKeptByGroup] && (status.account.name == name || post.readerState[.isInOwnedGroup])
+    }
 
     init?(_ status: Status) {
         guard case .post(let post) = status.content, let plan = post.details.event else { return nil }
@@ -53,6 +62,16 @@ package struct EventService: BlogService {
         return event
     }
 
+    /// An event that the user may change.
+    package func organized(_ id: TupleID, by user: SignedInUser) async throws -> ShownEvent {
+        let event = try await event(id, for: user.reader)
+        if event.post.readerState[.isKeptByGroup] { throw BlogError.keptByGroup }
+        guard event.isOrganized(by: user.name) else {
+            throw BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
+        }
+        return event
+    }
+
     /// The events that have not ended, by their start.
     package func next(inTopic topic: String, for reader: Reader, limit: Int = listed) async throws -> [ShownEvent] {
         let now = clock.now
@@ -72,6 +91,9 @@ package struct EventService: BlogService {
             \.post)
         return try await posts.timelines.statuses(ids, for: user.reader).compactMap(ShownEvent.init)
     }
+
+    /// These events and the other weeks of their series, by their start.
+    package func dates(of events: [ShownEvent]) -> [AgendaDate] { AgendaDate.all(of: events, in: database) }
 
     /// The first events that the user has not declined, without those that a filter matches. Only an event's first reader at this
     /// server reads its tuple.
@@ -97,6 +119,9 @@ package struct EventService: BlogService {
     }
 
     package func next(of user: SignedInUser) async throws -> NextDate? { try await nextDates(of: user, limit: 1).first }
+
+    /// When an event, or a post with its news, is of no use any more. Nil for any other post.
+    package func expiry(of post: TupleID) -> WallTime? { index.read { $0.events.expiry(of: post) } }
 
     /// The time zone of a topic's latest event.
     package func usualZone(inTopic topic: String, for reader: Reader) -> String? {
@@ -127,18 +152,71 @@ package struct EventService: BlogService {
         }
     }
 
-    package func setCancelled(_ isCancelled: Bool, _ id: TupleID, as user: SignedInUser) async throws {
-        try await revise(id, saying: nil, as: user) { $0.isCancelled = isCancelled }
+    package func setCancelled(_ isCancelled: Bool, _ id: TupleID, because reason: String = "", as user: SignedInUser)
+        async throws
+    {
+        let reason = try checked(reason)
+        try await revise(id, saying: nil, as: user) { isCancelled ? $0.cancel(because: reason) : $0.reinstate() }
+    }
+
+    /// Cancels and reinstates dates of a weekly event in one change, of which people hear once.
+    /// - Parameters:
+    ///   - isCancelled: the new state of the post's own date; nil keeps it.
+    ///   - days: the new states of some `EventPlan.laterDays`.
+    package func setCancelled(
+        _ isCancelled: Bool?, andLater days: [UInt64: Bool], _ id: TupleID, because reason: String,
+        as user: SignedInUser
+    ) async throws {
+        try requireTermPlanning()
+        let reason = try checked(reason)
+        try await revise(id, saying: nil, as: user) { plan in
+            guard let due = plan.nextDateDue, clock.now < due else { throw BlogError.notNewestDate }
+            guard days.keys.allSatisfy(plan.laterDays.contains) else {
+                throw BlogError(.invalid, "Choose among the next \(EventPlan.shownWeeks) dates of this event.")
+            }
+            plan.setDays(off: Set(days.filter(\.value).keys), on: Set(days.filter { !$0.value }.keys), because: reason)
+            if let isCancelled { isCancelled ? plan.cancel(because: reason) : plan.reinstate() }
+        }
+    }
+
+    /// Sends the reminder now to the people who have not answered, or have answered *Maybe*.
+    package func chase(_ id: TupleID, as user: SignedInUser) async throws {
+        try requireTermPlanning()
+        try await database.catchUp(.linearizable)
+        try await posts.annotateEvent(id, as: user) { plan in
+            let now = clock.now
+            guard !plan.isCancelled else { throw BlogError(.invalid, "This event is cancelled.") }
+            guard now < plan.closingTime else {
+                throw BlogError(.invalid, "This event has begun, so answers can no longer change.")
+            }
+            guard !plan.wasChased(withinIntervalBefore: now) else {
+                throw BlogError(.invalid, "They have been reminded. You can do that once in 24 hours.")
+            }
+            plan.chase = .init(at: now, by: user.name)
+        }
+    }
+
+    private func checked(_ reason: String) throws(BlogError) -> String {
+        if let problem = DaysOff.problem(reason: reason) { throw BlogError(.invalid, problem) }
+        let plain = PostRules.plain(title: reason)
+        if !plain.isEmpty { try requireTermPlanning() }
+        return plain
+    }
+
+    private func requireTermPlanning() throws(BlogError) {
+        guard database.upgrade.offers(.termPlanning) else {
+            throw BlogError(.notReady, "This works as soon as all servers of the site are upgraded.")
+        }
     }
 
     private func revise(
-        _ id: TupleID, saying text: String?, as user: SignedInUser, _ change: (inout EventPlan) -> Void
+        _ id: TupleID, saying text: String?, as user: SignedInUser, _ change: (inout EventPlan) throws -> Void
     ) async throws {
         // The last change may have gone to another server.
         try await database.catchUp(.linearizable)
         try await posts.reviseEvent(id, saying: text, as: user) { former in
             var plan = former
-            change(&plan)
+            try change(&plan)
             let now = clock.now
             try plan.occasion.check(replacing: former.occasion, now: now)
             if plan.start.moment != former.start.moment || former.isCancelled && !plan.isCancelled {
@@ -147,4 +225,9 @@ package struct EventService: BlogService {
             return plan
         }
     }
+}
+
+extension BlogError {
+    package static let notNewestDate = BlogError(
+        .conflict, "This is not the newest date of a weekly event. You find that one under Events.")
 }

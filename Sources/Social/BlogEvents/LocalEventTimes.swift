@@ -39,17 +39,23 @@ extension ZoneRules {
 
     /// The same local times in the first later week in which they have not begun.
     package func repeating(_ usual: Occasion, after now: WallTime) -> Occasion {
-        var (next, days) = (usual, 0)
-        repeat {
-            days += 7
-            next.start = time(showing: usual.start.local + .days(days))
-        } while next.start.moment <= now
-        let start = next.start
-        // An event within a repeated hour can end at an earlier local time than it begins. No other week has such an end.
-        next.end = usual.end.flatMap {
-            $0.local > usual.start.local ? Self.end(time(showing: $0.local + .days(days)), after: start) : nil
+        var day = usual.start.day + 7
+        while occasion(like: usual, on: day).start.moment <= now { day += 7 }
+        return occasion(like: usual, on: day)
+    }
+
+    /// The same local times on another day.
+    /// - Parameter day: a value of `EventTime.day`.
+    package func occasion(like usual: Occasion, on day: UInt64) -> Occasion {
+        func shifted(_ time: EventTime) -> EventTime {
+            self.time(showing: WallTime(dayNumber: day) + time.local.since(WallTime(dayNumber: usual.start.day)))
         }
-        return next
+        let start = shifted(usual.start)
+        var other = usual
+        other.start = start
+        // An event within a repeated hour can end at an earlier local time than it begins. No other week has such an end.
+        other.end = usual.end.flatMap { $0.local > usual.start.local ? Self.end(shifted($0), after: start) : nil }
+        return other
     }
 
     /// A start that the clocks skip can pass the end.

@@ -24,11 +24,20 @@ package struct WeeklyEvents {
         for id in due where !Task.isCancelled {
             await posts.log.attempt(to: "post the next date of a weekly event") {
                 guard let handover = try await SeriesHandover(from: id, posts, permit) else { return }
-                let usual = handover.plan.usual ?? handover.plan.occasion
-                let zone = try ZoneTables.system.zone(usual.zone)
-                try await handover.pass(
-                    to: EventPlan(zone.repeating(usual, after: posts.clock.now), edition: zone.edition))
+                try await handover.pass(to: try next(after: handover.plan, in: id))
             }
         }
+    }
+
+    /// The first date that has not begun, and is no day off.
+    private func next(after plan: EventPlan, in post: TupleID) throws -> EventPlan {
+        let (zone, now) = (try ZoneTables.system.zone(plan.pattern.zone), posts.clock.now)
+        var occasion = zone.repeating(plan.pattern, after: now)
+        while plan.daysOff.reasons[occasion.start.day] != nil { occasion = zone.repeating(occasion, after: now) }
+        var next =
+            posts.database.upgrade.offers(.termPlanning)
+            ? plan.date(at: occasion, following: post) : EventPlan(occasion)
+        next.edition = zone.edition
+        return next
     }
 }

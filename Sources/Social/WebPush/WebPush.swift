@@ -7,14 +7,28 @@ import StarlingCrypto
 /// Messages for devices. They pass through services and relays that cannot read them (RFC 8030, 8291, 8292). All keys are derived from the cluster's
 /// secret, so every server has the same ones, and none is stored.
 public struct WebPush: Sendable {
+    /// How a push service treats a message (RFC 8030, 5.2 and 5.3).
+    public struct Handling: Equatable, Sendable {
+        /// Push services keep no message for longer.
+        private static let mostSeconds: UInt64 = 28 * 24 * 3_600
+
+        /// Whether the message wakes a sleeping phone.
+        let isUrgent: Bool
+        /// The time for which a service keeps a message that it cannot deliver.
+        let seconds: UInt64
+
+        public init(isUrgent: Bool = false, seconds: UInt64? = nil) {
+            self.isUrgent = isUrgent
+            self.seconds = min(seconds ?? 48 * 3_600, Self.mostSeconds)
+        }
+    }
+
     private let signingKey: P256PrivateKey
     private let sealingKey: [UInt8]
     private let topicKey: [UInt8]
 
     /// The maximum size of a text. With the data that relays add, a longer one is too large for some services.
     public static let textBytes = 2_560
-    /// The time for which a service keeps a message that it cannot deliver.
-    private static let lifetimeSeconds = 48 * 3_600
 
     /// - Returns: nil if the secret is empty, or OpenSSL fails.
     public init?(clusterSecret: [UInt8]) {
@@ -47,13 +61,14 @@ public struct WebPush: Sendable {
     ///   - sender: a page of ours, for the operators of the push service.
     ///   - now: seconds since 1970.
     public func request(
-        _ text: [UInt8], named name: String, to receiver: PushReceiver, from sender: OutgoingURL?, now: UInt64
+        _ text: [UInt8], named name: String, to receiver: PushReceiver, from sender: OutgoingURL?, now: UInt64,
+        handling: Handling = Handling()
     ) throws -> OutgoingRequest {
         let token = try signedToken(for: receiver.endpoint, from: sender, now: now)
         let ownKey = Base64URL.encode(signingKey.publicKey.point)
         let message = try PushEncryption(for: receiver)
         var headers = [
-            (name: "TTL", value: String(Self.lifetimeSeconds)), ("Urgency", "normal"),
+            (name: "TTL", value: String(handling.seconds)), ("Urgency", handling.isUrgent ? "high" : "normal"),
             ("Content-Type", "application/octet-stream"),
         ]
         if Self.keepsTopics(receiver.endpoint) { headers.append(("Topic", topic(of: name))) }

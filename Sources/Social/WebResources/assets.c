@@ -130,6 +130,9 @@ static const unsigned char file_worker_js[] = {
 static const unsigned char file_zone_js[] = {
 #embed "Assets/Script/zone.js"
 };
+static const unsigned char file_agenda_css[] = {
+#embed "Assets/agenda.css"
+};
 static const unsigned char file_chat_css[] = {
 #embed "Assets/chat.css"
 };
@@ -280,6 +283,7 @@ const struct web_resource web_assets[] = {
     {"uploads.js", file_uploads_js, sizeof file_uploads_js},
     {"worker.js", file_worker_js, sizeof file_worker_js},
     {"zone.js", file_zone_js, sizeof file_zone_js},
+    {"agenda.css", file_agenda_css, sizeof file_agenda_css},
     {"chat.css", file_chat_css, sizeof file_chat_css},
     {"club.css", file_club_css, sizeof file_club_css},
     {"composer.css", file_composer_css, sizeof file_composer_css},

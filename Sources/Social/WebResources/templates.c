@@ -67,6 +67,9 @@ static const unsigned char file_blocklists_mustache[] = {
 static const unsigned char file_calendaraddress_mustache[] = {
 #embed "Templates/calendaraddress.mustache"
 };
+static const unsigned char file_cancelreason_mustache[] = {
+#embed "Templates/cancelreason.mustache"
+};
 static const unsigned char file_cluster_mustache[] = {
 #embed "Templates/cluster.mustache"
 };
@@ -123,6 +126,9 @@ static const unsigned char file_error_mustache[] = {
 };
 static const unsigned char file_event_mustache[] = {
 #embed "Templates/event.mustache"
+};
+static const unsigned char file_eventdates_mustache[] = {
+#embed "Templates/eventdates.mustache"
 };
 static const unsigned char file_eventform_mustache[] = {
 #embed "Templates/eventform.mustache"
@@ -391,6 +397,7 @@ const struct web_resource web_templates[] = {
     {"backups.mustache", file_backups_mustache, sizeof file_backups_mustache},
     {"blocklists.mustache", file_blocklists_mustache, sizeof file_blocklists_mustache},
     {"calendaraddress.mustache", file_calendaraddress_mustache, sizeof file_calendaraddress_mustache},
+    {"cancelreason.mustache", file_cancelreason_mustache, sizeof file_cancelreason_mustache},
     {"cluster.mustache", file_cluster_mustache, sizeof file_cluster_mustache},
     {"clusterfigures.mustache", file_clusterfigures_mustache, sizeof file_clusterfigures_mustache},
     {"code.mustache", file_code_mustache, sizeof file_code_mustache},
@@ -410,6 +417,7 @@ const struct web_resource web_templates[] = {
     {"emoji.mustache", file_emoji_mustache, sizeof file_emoji_mustache},
     {"error.mustache", file_error_mustache, sizeof file_error_mustache},
     {"event.mustache", file_event_mustache, sizeof file_event_mustache},
+    {"eventdates.mustache", file_eventdates_mustache, sizeof file_eventdates_mustache},
     {"eventform.mustache", file_eventform_mustache, sizeof file_eventform_mustache},
     {"explore.mustache", file_explore_mustache, sizeof file_explore_mustache},
     {"federation.mustache", file_federation_mustache, sizeof file_federation_mustache},

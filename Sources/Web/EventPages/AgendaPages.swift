@@ -4,6 +4,7 @@ import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
+import TupleSpace
 import WebBasics
 import WebPages
 
@@ -32,7 +33,9 @@ struct AgendaPages: PageArea {
             let query = try context.query(allowing: "user", "code")
             let (name, base) = (AccountName(query["user"] ?? ""), context.origin.baseURL)
             let all = try await events.calendars.events(of: name, code: query["code"] ?? "")
-            let text = events.calendars.file(of: all, named: events.calendars.title) { base + PagePath.id(ofPost: $0) }
+            let text = events.calendars.file(of: events.dates(of: all), for: name, named: events.calendars.title) {
+                base + PagePath.id(ofPost: $0)
+            }
             return .calendar(text, fileName: "events.ics")
         }
     }
@@ -45,12 +48,16 @@ struct AgendaPages: PageArea {
             if let group { try await events.next(inTopic: group.id.topic, for: user.reader) } else {
                 try await events.agenda(of: user)
             }
+        let (dates, now) = (events.dates(of: next), clock.now)
+        let items = dates.map {
+            ListedDate($0, namesGroup: group == nil, now: now, say).item(on: "/events" + query, now: now, viewer)
+        }
         let view = AgendaView(
             frame: await frames.frame(say("Events"), at: "/events" + query, viewer, place: .events),
             group: group?.label.shownTitle(say),
             newURL: group?.mayPost != false ? "/events/new" + query : nil,
-            list: NextEvents.list(next, namesGroups: group == nil, now: clock.now, say), isEmpty: next.isEmpty,
-            isFull: next.count == EventService.listed)
+            list: items.joined(), isEmpty: next.isEmpty,
+            isFull: next.count == EventService.listed || dates.count - next.count == AgendaDate.mostCalculated)
         return .page(view, template: "agenda")
     }
 
@@ -59,7 +66,8 @@ struct AgendaPages: PageArea {
             "\(context.origin.baseURL)\(Self.filePath)?user=\(PercentCoding.encode(user.name.text))&code=\($0)"
         }
         let frame = await frames.frame(viewer.say("Subscribe in your calendar"), at: Self.settingsPath, viewer)
-        var response = Response.page(AddressView(frame: frame, address: address), template: "calendaraddress")
+        let view = AddressView(frame: frame, address: address, webcal: address.map { "webcal" + $0.drop { $0 != ":" } })
+        var response = Response.page(view, template: "calendaraddress")
         response.headers[.cacheControl] = "no-store"
         return response
     }
@@ -78,6 +86,8 @@ private struct AgendaView: FramedView {
 private struct AddressView: FramedView {
     var frame: Frame
     var address: String?
+    /// The same address for calendar apps. They would import a plain link once, and never see a change.
+    var webcal: String?
 }
 
 extension Response {

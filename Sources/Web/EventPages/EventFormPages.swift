@@ -19,15 +19,16 @@ struct EventFormPages: PageArea {
         }
         routes.on(.post, "/events/new") { try await post($0) }
         viewers.onPage(&routes, "/events/:id/edit", needs: .user) { context, viewer, user in
-            let event = try await changeableEvent(context, user)
+            let event = try await events.organized(try context.postID(), by: user)
             return try await page(EnteredEvent(event), of: event, viewer, user)
         }
         routes.on(.post, "/events/:id/edit") { try await change($0) }
         routes.on(.post, "/events/:id/cancel") { context in
             let (form, viewer, user) = try await forms.submitted(context)
-            let event = try await changeableEvent(context, user)
-            do { try await events.setCancelled(form["cancelled"] != "no", event.id, as: user) } catch {
-                return try await page(EnteredEvent(event), of: event, viewer, user, refusal: error)
+            let event = try await events.organized(try context.postID(), by: user)
+            let reason = form["reason"] ?? ""
+            do { try await events.setCancelled(form["cancelled"] != "no", event.id, because: reason, as: user) } catch {
+                return try await page(EnteredEvent(event), of: event, viewer, user, refusal: error, reason: reason)
             }
             return .redirect(PagePath.id(ofPost: event.id))
         }
@@ -91,7 +92,7 @@ struct EventFormPages: PageArea {
 
     private func change(_ context: RequestContext) async throws -> Response {
         let (form, viewer, user) = try await forms.submitted(context)
-        let event = try await changeableEvent(context, user)
+        let event = try await events.organized(try context.postID(), by: user)
         var entered = EnteredEvent(form)
         let isAuthor = event.status.account.name == user.name
         // The post may be from a time with a higher limit.
@@ -106,19 +107,10 @@ struct EventFormPages: PageArea {
         return .redirect(PagePath.id(ofPost: event.id))
     }
 
-    private func changeableEvent(_ context: RequestContext, _ user: SignedInUser) async throws -> ShownEvent {
-        let event = try await events.event(try context.postID(), for: user.reader)
-        if event.post.readerState[.isKeptByGroup] { throw BlogError.keptByGroup }
-        guard event.status.account.name == user.name || event.post.readerState[.isInOwnedGroup] else {
-            throw BlogError(.notAllowed, "Only the author and the group’s owners can do that.")
-        }
-        return event
-    }
-
     /// - Throws: the refusal, if the user can do nothing about it on this page.
     private func page(
         _ entered: EnteredEvent, of event: ShownEvent?, _ viewer: Viewer, _ user: SignedInUser,
-        refusal: (any Error)? = nil
+        refusal: (any Error)? = nil, reason: String = ""
     ) async throws -> Response {
         let say = viewer.say
         let problem = refusal.flatMap { Forms.problem($0, say) }
@@ -134,7 +126,12 @@ struct EventFormPages: PageArea {
             keptTitle: keptTitle, key: entered[.key], problem: problem?.text,
             hasProblems: problem != nil || !entered.problems.isEmpty,
             fields: EventFormView.fields(entered, audiences: audiences, hasWords: keptTitle == nil, say),
-            cancelling: event.map { .init(url: PagePath.event($0.id) + "/cancel", isCancelled: $0.plan.isCancelled) })
+            cancelling: event.map {
+                .init(
+                    url: PagePath.event($0.id) + "/cancel", isCancelled: $0.plan.isCancelled,
+                    isOpen: $0.plan.isCancelled || !reason.isEmpty, typedReason: reason,
+                    datesURL: isSeries ? PagePath.event($0.id) + "/dates" : nil)
+            })
         if mayRepeat { view.weekly = .init(isOn: entered.isWeekly, isSeries: isSeries) }
         return .page(
             view, template: "eventform", status: problem?.status ?? (view.hasProblems ? .unprocessableContent : .ok))

@@ -12,6 +12,10 @@ struct EventFormView: FramedView {
     struct Cancelling: Encodable, Sendable {
         var url: String
         var isCancelled: Bool
+        var isOpen: Bool
+        var typedReason: String
+        /// Nil unless the event repeats.
+        var datesURL: String?
     }
 
     struct Weekly: Encodable, Sendable {

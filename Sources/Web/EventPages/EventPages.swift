@@ -7,6 +7,7 @@ package enum EventPages {
         Routes(areas: [
             // These come first, because `/events/:id` also matches their paths.
             EventFormPages(parts: parts),
+            EventDatesPages(parts: parts),
             AgendaPages(parts: parts),
             EventReadingPages(parts: parts),
             MailedAnswerPages(parts: parts),

@@ -75,7 +75,7 @@ private struct MailedAnswerView: FramedView {
         let place = EventText(plan, say).place(TextHTML())
         card = EventDate(plan, seenFrom: now, say).html(
             title: "<h2><bdi>\(post.details.eventTitle(in: post.shownText))</bdi></h2>",
-            note: place.isEmpty ? "" : "<bdi>\(place)</bdi>")
+            note: place.isEmpty ? "" : "<bdi>\(place)</bdi>", showsReason: post.details.warning.isEmpty)
         let (own, handle) = (results.ownChoices.first.flatMap(EventAnswer.init(rawValue:)), "@\(name)")
         let title = own.map { say($0.title) }
         state = title.map { say("\(handle) has answered: \($0)") } ?? say("\(handle) has not answered yet.")

@@ -16,18 +16,22 @@ struct EventAnnouncer: BlogService {
     private static let redraftWindow = TimeSpan.hours(1)
     private static let typingErrors = 2
 
-    /// The news of a move, a cancellation or its undoing. Nil if the user cannot post for the event's audience.
-    /// - Parameter before: the event's time and place until now.
-    func update(for change: EventNews.Change, of event: Post, from before: Occasion? = nil, by user: SignedInUser)
+    /// The news of a change. Nil if the user cannot post for the event's audience.
+    /// - Parameter before: the event's plan until now.
+    func update(for change: EventNews.Change, of event: Post, from before: EventPlan? = nil, by user: SignedInUser)
         async throws -> NewsUpdate?
     {
         let (former, pause) = try await present(of: event.id)
-        guard var news = news(of: change, in: event, by: user) else { return nil }
-        if change != .cancelled, let now = event.details.event?.occasion {
+        guard var news = news(of: change, in: event, by: user), let plan = event.details.event else { return nil }
+        let earlier = former?.details.news
+        news.dates = DateChanges(from: before ?? plan, to: plan).including(earlier?.dates ?? DateChanges(), of: plan)
+        if change == .laterDates {
+            (news.repeated, news.former) = (earlier?.ownChange, earlier?.former)
+        } else if change != .cancelled {
             // After quick changes, people know only the first time.
             let isQuick = pause.map { $0.holdsChange || !$0.isOver(at: clock.now) } == true
-            let known = [isQuick ? former?.details.news?.former : nil, before]
-            news.former = known.compactMap { $0 }.first { !$0.hasTimeAndPlace(of: now) }
+            let known = [isQuick ? earlier?.former : nil, before?.occasion]
+            news.former = known.compactMap { $0 }.first { !$0.hasTimeAndPlace(of: plan.occasion) }
         }
         return update(replacing: former, during: pause, by: post(news, like: event, by: user), after: change)
     }
@@ -112,8 +116,9 @@ struct EventAnnouncer: BlogService {
             // The request to answer again must not go with the post that this one replaces.
             let lacksAnswers = plan.askedAfter.map { state.events.newestAnswer(to: event.id) ?? $0 <= $0 } ?? false
             var news = EventNews(
-                lacksAnswers ? change.including(.postponed) : change, of: source,
+                lacksAnswers && change != .laterDates ? change.including(.postponed) : change, of: source,
                 title: event.eventTitle, plan.occasion)
+            news.reason = plan.reason
             news.guests = Set(state.eventListeners.all(of: event.id, to: user.name, including: told).guests)
             return news
         }
@@ -131,6 +136,7 @@ struct EventAnnouncer: BlogService {
     private static func forListeners(_ post: Post, keepingTitle: Bool) -> Post {
         guard var news = post.details.news else { return post }
         (news.isOfDeletion, news.place, news.former) = (true, "", nil)
+        (news.change, news.repeated, news.reason, news.dates) = (.cancelled, nil, "", DateChanges())
         if !keepingTitle { news.title = "" }
         var post = post
         post.move(to: Destination(deleting: post))
@@ -179,6 +185,7 @@ struct EventAnnouncer: BlogService {
         let isInPlace = next.holdsChange && former?.user == post.user
         // The mails of the earlier news may not have gone out yet.
         if running != nil, let earlier { news.change = news.change.including(earlier.change) }
+        if news.change != .laterDates { news.repeated = nil }
         news.isSilent = isInPlace ? earlier?.isSilent == true : next.holdsChange
         let isUnchanged = pause?.taken ?? .absent(space: BlogSpaces.settings, .init(NewsPause.template(of: news.event)))
         return NewsUpdate(

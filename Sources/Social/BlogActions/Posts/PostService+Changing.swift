@@ -48,6 +48,9 @@ extension PostService {
             guard right.isAuthor || wasWeekly || !isWeekly else {
                 throw BlogError(.notAllowed, "Only the author can change a post.")
             }
+            for reason in plan.reasons.subtracting(former.reasons) {
+                try await checkForSpam(reason, addedTo: post, by: user)
+            }
             let change = EventNews.Change(from: former, to: plan)
             // Guests are told of other words as of any edit, unless there is news.
             let isOnlyWords = change == nil && text ?? words != words
@@ -62,7 +65,7 @@ extension PostService {
             guard let new else { return }
             let announcer = EventAnnouncer(database: database)
             var news: NewsUpdate?
-            if let change { news = try await announcer.update(for: change, of: new, from: former.occasion, by: user) }
+            if let change { news = try await announcer.update(for: change, of: new, from: former, by: user) }
             if news == nil { news = try await announcer.update(renaming: new) }
             let end = isWeekly ? nil : SeriesEnd(of: id, database)
             try await save(new, over: post, news, as: user, by: right)
@@ -78,11 +81,15 @@ extension PostService {
         var new = post
         (new.message, new.details) = (details.message(words), details)
         if let place = details.event?.occasion.place, place != post.details.event?.occasion.place {
-            var written = new
-            (written.user, written.message, written.details) = (user.name, place, PostDetails())
-            try await database.checkForSpam(written)
+            try await checkForSpam(place, addedTo: new, by: user)
         }
         return new
+    }
+
+    private func checkForSpam(_ text: String, addedTo event: Post, by user: SignedInUser) async throws {
+        var written = event
+        (written.user, written.message, written.details) = (user.name, text, PostDetails())
+        try await database.checkForSpam(written)
     }
 
     /// The author's version of a post; nil if nothing changes.
@@ -184,6 +191,23 @@ extension PostService {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
             // The author or another server was faster. The next search examines the result.
+        }
+    }
+
+    /// Changes an event's plan for its author or an owner of its group. This is no edit, either.
+    /// - Parameter annotate: must keep the plan's `lines`.
+    package func annotateEvent(_ id: TupleID, as user: SignedInUser, _ annotate: (inout EventPlan) throws -> Void)
+        async throws
+    {
+        try await writer.retryingOnConflict {
+            let (post, right) = try await lookedAfter(id, by: user)
+            guard var plan = post.details.event else { throw BlogError.noPost }
+            try annotate(&plan)
+            var new = post
+            new.details.question = .event(plan)
+            let transaction = try writer.transaction(
+                toReplace: post, by: new, right.checks, as: user, atLeast: right.role)
+            try await writer.replace(post, by: new, in: transaction, chargedTo: user.name) { _ in .nothing }
         }
     }
 

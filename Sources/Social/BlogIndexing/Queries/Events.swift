@@ -80,6 +80,28 @@ package struct Events {
         state.polls.series.due(at: time, limit: limit).map(\.post)
     }
 
+    /// Whether the site can post the next date of a weekly event in its author's name.
+    package func willRepeat(_ post: TupleID) -> Bool {
+        guard let name = state.author(ofPost: post), state.accounts.isActive(name), !isKeptByGroup(post) else {
+            return false
+        }
+        let author = state.author(name)
+        guard state.groupFeeds.isInGroup(post), let group = state.groups.id(ofPost: post) else {
+            return !isHidden(post)
+        }
+        return state.groups[group]?.mayPost(author, as: author.role) == true
+    }
+
+    /// When an event, or a post with its news, is of no use any more. Nil for any other post.
+    package func expiry(of post: TupleID) -> WallTime? {
+        guard let details = state.details(of: post) else { return nil }
+        guard let news = details.news else { return details.shownEvent?.lastMoment }
+        let end =
+            state.details(of: news.event)?.event?.lastMoment
+            ?? max(news.start.moment, state.clock.time(of: post)) + Occasion.usualLength
+        return max(end, news.endOfDates ?? end)
+    }
+
     /// An event's author, if they may read it, and then the owners of its group.
     package func organizers(of post: TupleID) -> [AccountName] {
         guard let author = state.author(ofPost: post) else { return [] }
@@ -162,11 +184,27 @@ package struct Events {
         if let answer = answer(of: name, plan, in: post) {
             return plan.reminderTime(for: answer, givenAt: state.clock.time(of: answer.id))
         }
-        guard state.clock.now < plan.lastMoment,
-            let since = state.groupFeeds.membership(of: name, for: post)?.since
-                ?? state.polls.vote(in: post, by: name)?.id
-        else { return nil }
+        guard state.clock.now < plan.lastMoment, let since = invitation(of: name, to: post) else { return nil }
         return plan.timesToAsk(postedAt: state.clock.time(of: post)).first { since < state.clock.firstID(at: $0) }
+    }
+
+    /// The time of an organizer's reminder, if the person was silent or had answered *Maybe*, and has not answered since.
+    private func chaseTime(of name: AccountName, _ plan: EventPlan, in post: TupleID) -> WallTime? {
+        guard let chase = plan.currentChase, chase.sender != name, state.clock.now < plan.lastMoment else { return nil }
+        let answer = answer(of: name, plan, in: post)
+        guard answer.map({ EventAnswer($0) == .maybe }) ?? true,
+            let since = answer?.id ?? invitation(of: name, to: post)
+        else { return nil }
+        return since < state.clock.firstID(at: chase.time) ? chase.time : nil
+    }
+
+    func reminderTimes(of name: AccountName, _ plan: EventPlan, in post: TupleID) -> [WallTime] {
+        [reminderTime(of: name, plan, in: post), chaseTime(of: name, plan, in: post)].compactMap { $0 }
+    }
+
+    /// The tuple since which a person is `invited`.
+    private func invitation(of name: AccountName, to post: TupleID) -> TupleID? {
+        state.groupFeeds.membership(of: name, for: post)?.since ?? state.polls.vote(in: post, by: name)?.id
     }
 
     func reminderID(at time: WallTime, of post: TupleID) -> NotificationID {
@@ -174,9 +212,8 @@ package struct Events {
     }
 
     func isReminder(_ id: NotificationID, of post: TupleID, for name: AccountName) -> Bool {
-        guard let plan = state.details(of: post)?.event, let time = reminderTime(of: name, plan, in: post) else {
-            return false
-        }
-        return id == reminderID(at: time, of: post) && readsTopic(name, of: post)
+        guard let plan = state.details(of: post)?.event else { return false }
+        return reminderTimes(of: name, plan, in: post).contains { id == reminderID(at: $0, of: post) }
+            && readsTopic(name, of: post)
     }
 }

@@ -12,8 +12,9 @@ struct EventNotifier {
         let id = state.events.reminderID(at: time, of: post)
         let asks =
             state.clock.now < plan.lastMoment && plan.timesToAsk(postedAt: state.clock.time(of: post)).contains(time)
-        let names = asks ? state.events.invited(to: post) : Set(state.polls.voters(in: post))
-        for name in names where state.events.reminderTime(of: name, plan, in: post) == time {
+        let isChase = plan.currentChase?.time == time
+        let names = asks || isChase ? state.events.invited(to: post) : Set(state.polls.voters(in: post))
+        for name in names where state.events.reminderTimes(of: name, plan, in: post).contains(time) {
             state.notifier.notify(name, .init(id: id, kind: .eventReminder, from: author, post: post))
         }
     }

@@ -10,6 +10,8 @@ package struct EventNews: Hashable, Sendable {
         case postponed
         /// The event is reinstated on another day than people answered for.
         case rescheduled
+        /// Only later dates of a weekly event have changed.
+        case laterDates = "dates"
 
         package var asksAgain: Bool { self == .postponed || self == .rescheduled }
         package var undoesCancellation: Bool { self == .reinstated || self == .rescheduled }
@@ -18,10 +20,16 @@ package struct EventNews: Hashable, Sendable {
     package let source: EventSource
     package var change: Change
     package var title: String
-    package let start: EventTime
+    package var start: EventTime
     package var place: String
     /// The time and place before a move.
     package var former: Occasion?
+    /// Why the event's own date is cancelled.
+    package var reason = ""
+    /// The changes of later dates. Each post repeats those of the post that it replaces.
+    package var dates = DateChanges()
+    /// With `laterDates`, the change of the event's own date that the replaced post told of.
+    package var repeated: Change?
     /// The listeners whom their choice in the event's group would not notify.
     package var guests: Set<AccountName> = []
     /// Whether the event was deleted. Only its listeners may then read the post.
@@ -30,6 +38,15 @@ package struct EventNews: Hashable, Sendable {
     package var isSilent = false
 
     package var event: TupleID { source.event }
+    /// The change of the event's own date.
+    package var ownChange: Change? { change == .laterDates ? repeated : change }
+    /// Whether readers may want to change their answers.
+    package var linksToAnswers: Bool { ownChange.map { $0 != .cancelled } ?? false }
+
+    /// The end of the last day that `dates` names.
+    package var endOfDates: WallTime? {
+        dates.lastDay.map { EventTime(local: WallTime(dayNumber: $0 + 1), offsetMinutes: start.offsetMinutes).moment }
+    }
 
     package init(_ change: Change, of source: EventSource, title: String, _ occasion: Occasion) {
         (self.source, self.change, self.title) = (source, change, title)
@@ -37,18 +54,29 @@ package struct EventNews: Hashable, Sendable {
     }
 
     /// Such as `Cancelled: Rehearsal, Tuesday, Jan 5, 2027, 19:30`.
-    package func headline(_ say: Language) -> String {
+    package func headline(_ say: Language) -> String { headline(of: change, say) }
+
+    private func headline(of change: Change, _ say: Language) -> String {
         let subject = [title, start.words(say)].filter { !$0.isEmpty }.joined(separator: ", ")
         return switch change {
         case .cancelled: say("Cancelled: \(subject)")
         case .moved, .postponed: say("Moved: \(subject)")
         case .reinstated, .rescheduled: say("No longer cancelled: \(subject)")
+        case .laterDates: dates.hasOnlyCancellations ? say("Dates cancelled: \(title)") : say("Dates changed: \(title)")
         }
     }
 
     package func text(_ say: Language) -> String {
-        let place = change == .cancelled || place.isEmpty ? "" : "\n📍 \(place)"
-        return headline(say) + place + (change.asksAgain ? "\n\n" + say("Please answer again.") : "")
+        let dates = dates.lines(say)
+        let parts = change == .laterDates ? [[headline(say)] + dates, ownLines(say)] : [ownLines(say), dates]
+        return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+    }
+
+    private func ownLines(_ say: Language) -> [String] {
+        guard let change = ownChange else { return [] }
+        let detail = change == .cancelled ? reason : place.isEmpty ? "" : "📍 \(place)"
+        return [headline(of: change, say)] + (detail.isEmpty ? [] : [detail])
+            + (change.asksAgain ? ["", say("Please answer again.")] : [])
     }
 
     init?(_ entries: [Value.MapEntry]) {
@@ -61,6 +89,8 @@ package struct EventNews: Hashable, Sendable {
             entries["title"]?.text ?? "", entries["place"]?.text ?? "", Set(names.compactMap(\.name))
         )
         former = entries["former"]?.entries.flatMap { Occasion($0) }
+        (reason, repeated) = (entries["reason"]?.text ?? "", entries["repeated"]?.text.flatMap(Change.init))
+        dates = DateChanges(entries["dates"]?.entries ?? [])
         (isOfDeletion, isSilent) = (entries["deleted"] == .bool(true), entries["silent"] == .bool(true))
     }
 
@@ -70,7 +100,8 @@ package struct EventNews: Hashable, Sendable {
             "place": .string(place), "guests": .list(guests.sorted().map { .name($0) }),
             "author": source.author.map { .name($0) }, "owner": source.isByOwner ? nil : .bool(false),
             "deleted": isOfDeletion ? .bool(true) : nil, "silent": isSilent ? .bool(true) : nil,
-            "former": former?.value,
+            "former": former?.value, "reason": reason.isEmpty ? nil : .string(reason),
+            "dates": dates.isEmpty ? nil : dates.value, "repeated": repeated.map { .string($0.rawValue) },
         ])
     }
 }
@@ -79,7 +110,11 @@ extension EventNews.Change {
     /// Nil if nobody needs to hear of the difference.
     package init?(from old: EventPlan, to new: EventPlan) {
         let isMoved = !new.occasion.hasTimeAndPlace(of: old.occasion)
-        guard new.isCancelled != old.isCancelled || !new.isCancelled && isMoved else { return nil }
+        guard new.isCancelled != old.isCancelled || !new.isCancelled && isMoved else {
+            guard !DateChanges(from: old, to: new).isEmpty else { return nil }
+            self = .laterDates
+            return
+        }
         self =
             new.isCancelled
             ? .cancelled : old.isCancelled ? .reinstated : new.isOnSameDay(as: old) ? .moved : .postponed
@@ -87,7 +122,8 @@ extension EventNews.Change {
 
     /// The change that also says what an earlier one said, for people who have missed that.
     package func including(_ earlier: Self) -> Self {
-        guard self != .cancelled else { return self }
+        guard self != .cancelled, earlier != .laterDates else { return self }
+        guard self != .laterDates else { return earlier }
         let asks = asksAgain || earlier.asksAgain
         if undoesCancellation || earlier.undoesCancellation { return asks ? .rescheduled : .reinstated }
         return asks ? .postponed : .moved

@@ -4,6 +4,26 @@ import ZoneInfo
 
 /// An event: its author's `Occasion`, and what has happened to it since.
 package struct EventPlan: Hashable, Sendable {
+    /// The identity of a date in a series. A calculated date keeps it when it becomes a post, so calendars show no double.
+    package struct Slot: Hashable, Sendable {
+        /// The post with which the series began.
+        package let origin: TupleID
+        /// The day on which the date usually falls.
+        package let day: UInt64
+    }
+
+    /// A reminder that an organizer has sent to those who have not decided.
+    package struct Chase: Hashable, Sendable {
+        package static let interval = TimeSpan.days(1)
+
+        package let time: WallTime
+        package let sender: AccountName
+
+        package init(at time: WallTime, by sender: AccountName) { (self.time, self.sender) = (time, sender) }
+    }
+
+    /// The weeks of a series that people see, including that of the post.
+    package static let shownWeeks = 12
     private static let reminderLeads: [TimeSpan] = [.days(1), .hours(1), .minutes(5), .zero]
     /// The time in which a correction reaches all servers.
     private static let correctionDelay: TimeSpan = .seconds(30)
@@ -15,7 +35,16 @@ package struct EventPlan: Hashable, Sendable {
     package private(set) var usual: Occasion?
     /// Whether a later date has taken over the series.
     package private(set) var hasNextDate = false
+    /// Nil for a single event, and for the first date of a series.
+    package private(set) var slot: Slot?
+    /// Whether the series of `slot` was ended at this date. A new one may have other days, so it gets its own origin.
+    private var isLastOfOrigin = false
+    /// Only the newest date of a series has these. Some may lie before it, because the site has skipped them.
+    package private(set) var daysOff = DaysOff()
     package var isCancelled = false
+    /// Why the date is cancelled. It may be empty.
+    package private(set) var reason = ""
+    package var chase: Chase?
     /// When the event was last moved, or its cancellation undone. Reminders begin anew then.
     package private(set) var rescheduled: WallTime?
     /// The rules of the zone that the offsets follow.
@@ -47,7 +76,7 @@ package struct EventPlan: Hashable, Sendable {
     package var closingTime: WallTime { lastMoment > start.moment + .days(1) ? lastMoment : start.moment }
 
     /// When the site posts the next date. A date that was put off must not hold up the following weeks.
-    package var nextDateDue: WallTime? { occasion.isWeekly ? min(lastMoment, (usual ?? occasion).lastMoment) : nil }
+    package var nextDateDue: WallTime? { occasion.isWeekly ? min(lastMoment, pattern.lastMoment) : nil }
 
     /// The moments at which people are reminded, earliest first. Each person gets only one of them.
     package var reminderTimes: [WallTime] { isCancelled ? [] : reminders ?? usualReminders }
@@ -68,11 +97,66 @@ package struct EventPlan: Hashable, Sendable {
         reminderTimes.prefix(2).filter { $0 >= max(posted, rescheduled ?? .epoch) + Self.timeToAnswer }
     }
 
+    /// The last reminder by an organizer, unless it was for another time.
+    package var currentChase: Chase? { chase.flatMap { !isCancelled && $0.time >= rescheduled ?? .epoch ? $0 : nil } }
+
+    package func wasChased(withinIntervalBefore now: WallTime) -> Bool {
+        chase.map { now < $0.time + Chase.interval } ?? false
+    }
+
+    // MARK: - Other weeks
+
+    /// The time and place that other weeks follow.
+    package var pattern: Occasion { usual ?? occasion }
+
+    /// The days of the following dates that people see.
+    package var laterDays: [UInt64] {
+        occasion.isWeekly ? (1..<Self.shownWeeks).map { pattern.start.day + 7 * UInt64($0) } : []
+    }
+
+    /// The days off that the site has skipped to reach this date.
+    package var skippedDays: [UInt64] {
+        let day = pattern.start.day
+        return occasion.isWeekly ? daysOff.days.filter { $0 < day && $0 % 7 == day % 7 } : []
+    }
+
+    /// The plan for another week of this series.
+    /// - Parameter post: the post that has this plan.
+    package func date(at occasion: Occasion, following post: TupleID) -> EventPlan {
+        var plan = EventPlan(occasion)
+        let day = occasion.start.day
+        plan.slot = Slot(origin: isLastOfOrigin ? post : slot?.origin ?? post, day: day)
+        plan.daysOff = DaysOff(daysOff.reasons.filter { $0.key > pattern.start.day })
+        if let reason = daysOff.reasons[day] { plan.cancel(because: reason) }
+        return plan
+    }
+
     // MARK: - Changes
+
+    /// A date that is cancelled already keeps its reason.
+    package mutating func cancel(because reason: String) {
+        if !isCancelled { (isCancelled, self.reason) = (true, reason) }
+    }
+
+    package mutating func reinstate() { (isCancelled, reason) = (false, "") }
+
+    /// - Parameters:
+    ///   - off: the `laterDays` to cancel.
+    ///   - on: those that take place again.
+    package mutating func setDays(off: Set<UInt64>, on: Set<UInt64>, because reason: String) {
+        // Days that nobody sees any more go, so that the list stays short.
+        let kept = Set(skippedDays.suffix(Self.shownWeeks) + laterDays).subtracting(on)
+        daysOff.reasons.merge(off.map { ($0, reason) }) { former, _ in former }
+        daysOff.reasons = daysOff.reasons.filter { kept.contains($0.key) }
+    }
+
+    /// The texts that organizers have given as reasons.
+    package var reasons: Set<String> { Set(daysOff.reasons.values).union([reason]).subtracting([""]) }
 
     /// Changes this date alone.
     package mutating func change(to new: Occasion) {
-        let former = usual ?? occasion
+        let former = pattern
+        if slot != nil, occasion.isWeekly, !new.isWeekly { isLastOfOrigin = true }
         usual = occasion.isWeekly && new.isWeekly && new != former ? former : nil
         occasion = new
         // A form from before the next date must not begin a second series.
@@ -81,9 +165,10 @@ package struct EventPlan: Hashable, Sendable {
 
     package mutating func leaveSeries(hasNextDate: Bool) {
         (occasion.isWeekly, usual, self.hasNextDate) = (false, nil, hasNextDate)
+        if hasNextDate { daysOff = DaysOff() } else { isLastOfOrigin = slot != nil }
     }
 
-    package func isOnSameDay(as other: EventPlan) -> Bool { start.local.dayNumber == other.start.local.dayNumber }
+    package func isOnSameDay(as other: EventPlan) -> Bool { start.day == other.start.day }
 
     package mutating func restartReminders(at now: WallTime) { (rescheduled, reminders) = (now, nil) }
 
@@ -113,6 +198,14 @@ package struct EventPlan: Hashable, Sendable {
         usual = entries["usual"]?.entries.flatMap { Occasion($0) }
         hasNextDate = entries["continued"] == .bool(true)
         isCancelled = entries["cancelled"] == .bool(true)
+        (reason, daysOff) = (entries["reason"]?.text ?? "", DaysOff(stored: entries["off"]))
+        if let origin = entries["origin"]?.tupleID, let day = entries["day"].flatMap(DaysOff.day) {
+            slot = Slot(origin: origin, day: day)
+        }
+        isLastOfOrigin = entries["last"] == .bool(true)
+        if let time = entries["chased"]?.time, time < Poll.endLimit, let sender = entries["chaser"]?.name {
+            chase = Chase(at: time, by: sender)
+        }
         isHidden = entries["hidden"] == .bool(true)
         wasByOwner = entries["owner"] == .bool(true)
         rescheduled = entries["rescheduled"]?.time
@@ -133,7 +226,13 @@ package struct EventPlan: Hashable, Sendable {
             "owner": wasByOwner ? .bool(true) : nil,
             "hidden": isHidden ? .bool(true) : nil, "reminders": reminders.map { .list($0.map { .time($0) }) },
         ])
-        let entries = (occasion.value.entries ?? []) + (history.entries ?? [])
+        let term = Value.map([
+            "reason": reason.isEmpty ? nil : .string(reason), "off": daysOff.value,
+            "origin": slot.map { .id($0.origin) }, "day": slot.map { .unsigned($0.day) },
+            "last": isLastOfOrigin ? .bool(true) : nil,
+            "chased": chase.map { .time($0.time) }, "chaser": chase.map { .name($0.sender) },
+        ])
+        let entries = [occasion.value, history, term].flatMap { $0.entries ?? [] }
         return .map(entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) })
     }
 }

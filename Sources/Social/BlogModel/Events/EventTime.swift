@@ -22,6 +22,9 @@ package struct EventTime: Hashable, Sendable {
         offsetMinutes < 0 ? moment - .minutes(-offsetMinutes) : moment + .minutes(offsetMinutes)
     }
 
+    /// The local date, in days since 1970.
+    package var day: UInt64 { local.dayNumber }
+
     /// Such as `2027-03-28T19:00`.
     package var localText: String { String(Timestamp.iso8601(milliseconds: local.milliseconds).prefix(16)) }
 

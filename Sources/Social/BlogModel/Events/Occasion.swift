@@ -11,6 +11,8 @@ package struct Occasion: Hashable, Sendable {
     package static let placeBytes = placeLength * BlogLimits.bytesPerCharacter
     package static let daysAhead = 1_830
     package static let weeklyDays = 6
+    /// The time for which an event without an end counts as running.
+    package static let usualLength = TimeSpan.hours(3)
 
     package var start: EventTime
     package var end: EventTime?
@@ -29,7 +31,7 @@ package struct Occasion: Hashable, Sendable {
     }
 
     /// An event without an end stays listed for a while, because latecomers look for its place.
-    package var lastMoment: WallTime { end?.moment ?? start.moment + .hours(3) }
+    package var lastMoment: WallTime { end?.moment ?? start.moment + Self.usualLength }
 
     package func hasTimeAndPlace(of other: Occasion) -> Bool {
         (start, end, zone, place) == (other.start, other.end, other.zone, other.place)
@@ -51,8 +53,11 @@ package struct Occasion: Hashable, Sendable {
 
     package static func problem(place: String) -> Phrase? {
         let fits = place.utf8.count <= placeBytes && PostRules.length(of: place) <= placeLength
-        let isLine = !place.unicodeScalars.contains(where: PostRules.isControl) && !place.contains(where: \.isNewline)
-        return fits && isLine ? nil : Phrase("A place is one line with at most \(placeLength) characters.")
+        return fits && isLine(place) ? nil : Phrase("A place is one line with at most \(placeLength) characters.")
+    }
+
+    static func isLine(_ text: String) -> Bool {
+        !text.unicodeScalars.contains(where: PostRules.isControl) && !text.contains(where: \.isNewline)
     }
 
     /// A date must be over before the next one begins.

@@ -172,10 +172,12 @@ package struct TopicState: Sendable {
     /// The posts of an open group are for members of the site, which each post says itself.
     package func mayRead(_ name: AccountName?) -> Bool { !isPrivate || name.map(isMember) ?? false }
 
-    package func mayPost(_ user: SignedInUser) -> Bool {
-        guard id.isHashtag else { return isForOwners ? isOwner(user.account) : isMember(user.name) }
+    package func mayPost(_ user: SignedInUser) -> Bool { mayPost(user.account, as: user.role) }
+
+    package func mayPost(_ user: Account, as role: Account.Role) -> Bool {
+        guard id.isHashtag else { return isForOwners ? isOwner(user) : isMember(user.name) }
         guard !isDeleted else { return false }
-        if user.role == .admin || posters.contains(user.name) { return true }
+        if role == .admin || posters.contains(user.name) { return true }
         // An admin can let outsiders post in a private topic, but former members stay out.
         return !isRestricted && (mayRead(user.name) || !self[.joined].contains(user.name))
     }

@@ -61,9 +61,28 @@ final class PushWriter: ServiceUser {
         guard bytes.count <= WebPush.textBytes,
             let message = try? keys.request(
                 bytes, named: "\(push.subscription) \(push.notification.sharedID)", to: receiver,
-                from: OutgoingURL(subscription.origin), now: clock.now.seconds)
+                from: OutgoingURL(subscription.origin), now: clock.now.seconds,
+                handling: handling(of: push.notification))
         else { return .notAskedFor }
         return .message(message)
+    }
+
+    /// News of an event is urgent, and expires with the event.
+    private func handling(of notification: BlogNotification) -> WebPush.Handling {
+        let kind = notification.kind
+        guard kind.has(.isAboutEvent) || kind.has(.isNewPost) || kind == .mention || kind == .update else {
+            return WebPush.Handling()
+        }
+        let post: TupleID? =
+            if case .event(_, let key, _)? = notifications.accountNotice(notification) {
+                TupleID(key)
+            } else {
+                notification.post
+            }
+        guard let end = post.flatMap(microblog.events.expiry) else {
+            return WebPush.Handling(isUrgent: kind.has(.isAboutEvent))
+        }
+        return WebPush.Handling(isUrgent: true, seconds: end.since(clock.now).wholeSeconds)
     }
 
     /// Nil if the user does not want the notification, or has read it meanwhile.

@@ -39,7 +39,7 @@ struct AppLines {
             )
             html += "<p>\(notice) <a href=\"\(url)\">\(link)</a></p>"
         }
-        if let news = post.details.news, news.change != .cancelled {
+        if let news = post.details.news, news.linksToAnswers {
             let link = Self.notice(EventText.language(of: post.details)).link
             html += "<p><a href=\"\(origin + PagePath.answers(to: news.event))\">\(link)</a></p>"
         }

@@ -57,8 +57,9 @@ package struct Asset: Sendable {
     /// The stylesheet for members, whose browsers keep it. It also has the rules of the post form, menus, groups and a club's frame.
     package static let styleFile = Asset(
         "starling.css", "text/css; charset=utf-8",
-        Array((style + composerStyle + menuStyle + groupStyle + clubStyle).utf8))
+        Array((style + composerStyle + menuStyle + groupStyle + agendaStyle + clubStyle).utf8))
     private static let clubStyle = PageStyle.packed(String(decoding: Resource.bytes("club.css"), as: UTF8.self))
+    private static let agendaStyle = PageStyle.packed(String(decoding: Resource.bytes("agenda.css"), as: UTF8.self))
     private static let groupStyle = PageStyle.packed(String(decoding: Resource.bytes("groups.css"), as: UTF8.self))
     private static let menuIcons = Asset("menu.svg", "image/svg+xml", Resource.bytes("menu.svg"))
     private static let menuStyle = PageStyle.packed(String(decoding: Resource.bytes("menus.css"), as: UTF8.self))

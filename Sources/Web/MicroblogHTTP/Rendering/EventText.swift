@@ -44,7 +44,8 @@ package struct EventText {
 
     /// The lines of that paragraph.
     package func lines(_ renderer: TextHTML) -> [HTML] {
-        var lines: [HTML] = plan.isCancelled ? ["<strong>\(say("This event is cancelled."))</strong>"] : []
+        let reason = plan.reason.isEmpty ? "" : " " + plan.reason
+        var lines: [HTML] = plan.isCancelled ? ["<strong>\(say("This event is cancelled."))</strong>\(reason)"] : []
         lines.append("📅 \(time) (\(zone))")
         if !plan.occasion.place.isEmpty { lines.append("📍 \(place(renderer))") }
         return lines

@@ -49,6 +49,7 @@ struct EventCard: Sendable {
         let page = PagePath.event(post)
         var actions = [(path: "\(page)/calendar.ics", label: say("Add to calendar"))]
         if mayChange { actions.append(("\(page)/edit", say("Change or cancel"))) }
+        if mayChange, plan.occasion.isWeekly { actions.append(("\(page)/dates", say("Cancel dates"))) }
         return actions + [("/events/new?copy=\(post)", say("Copy the event"))]
     }
 
@@ -67,14 +68,7 @@ struct EventCard: Sendable {
 
     private func form(_ results: QuestionResults) -> HTML {
         guard let fields, results.isOpenToReader, !results.isOver(at: times.pollTime) else { return "" }
-        let buttons: [HTML] = EventAnswer.allCases.map { answer in
-            """
-            <button class="button" type="submit" id="answer-\(post.description)-\(answer.rawValue)" name="choice" \
-            value="\(answer.rawValue)" aria-pressed="\(String(results.ownChoices == [answer.rawValue]))">\(say(answer.title))</button>
-            """
-        }
-        return
-            "<form method=\"post\" action=\"/posts/\(post.description)/vote\">\(fields.html)\(buttons.joined())</form>"
+        return AnswerForm(post, given: results.ownChoices.first.flatMap(EventAnswer.init(rawValue:)), fields, say).html
     }
 
     private func footer(_ results: QuestionResults) -> HTML {

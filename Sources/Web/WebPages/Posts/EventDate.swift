@@ -20,23 +20,26 @@ package struct EventDate {
         self.say = say
     }
 
-    /// - Parameter note: the line below the time.
-    package func html(title: HTML, note: HTML) -> HTML {
+    /// - Parameters:
+    ///   - note: the line below the time.
+    ///   - showsReason: false if a filter or a warning hides the event's words.
+    package func html(title: HTML, note: HTML, showsReason: Bool = true) -> HTML {
         let when: HTML =
             plan.isCancelled ? "<strong class=\"over\">\(say("Cancelled"))</strong> <s>\(time)</s>" : time
-        let below: HTML = note.isEmpty ? "" : "<p class=\"quiet\">\(note)</p>"
+        var below: HTML = showsReason && !plan.reason.isEmpty ? "<p><bdi>\(plan.reason)</bdi></p>" : ""
+        if !note.isEmpty { below += "<p class=\"quiet\">\(note)</p>" }
         return """
             <div class="occasion\(plan.isCancelled ? " cancelled" : "")">\(leaf)<div>\(title)<p>\(when) \(zone)</p>\(below)</div></div>
             """
     }
 
-    private var leaf: HTML {
+    package var leaf: HTML {
         let parts = plan.start.localText.prefix(10).split(separator: "-")
         let day = String(parts[2].drop { $0 == "0" })
         return "<span class=\"leaf\">\(month(parts[1])) <b>\(day)</b></span>"
     }
 
-    private var time: HTML {
+    package var time: HTML {
         let (start, end) = (plan.start, plan.end ?? plan.start)
         let isNear = start.moment < reference + Self.near && reference < start.moment + Self.near
         guard isNear, end.local.dayNumber == start.local.dayNumber else { return HTML(text: EventText(plan, say).time) }
@@ -44,7 +47,7 @@ package struct EventDate {
     }
 
     /// The script hides the zone if it is the reader's.
-    private var zone: HTML {
+    package var zone: HTML {
         """
         <bdi class="quiet" data-local="\(plan.start.localText)" data-moment="\(String(plan.start.moment.milliseconds))">\
         \(EventText(plan, say).zone)</bdi>

@@ -292,7 +292,7 @@ package struct PostView: Sendable {
         let isBlurred = filters.flatMap { status.filter(.blur, in: $0) } != nil
         coversPictures = (post.details.isSensitive || isBlurred) && warning == nil && !pictures.isEmpty
         poll = post.results.flatMap { Self.html(of: $0, source, reader.isSignedIn ? fields : nil) }
-        if let news = post.details.news, news.change != .cancelled {
+        if let news = post.details.news, news.linksToAnswers {
             poll =
                 "<p><a href=\"\(PagePath.answers(to: news.event))\">\(say("See all answers, or change yours"))</a></p>"
         }

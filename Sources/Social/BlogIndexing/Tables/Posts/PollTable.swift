@@ -100,7 +100,7 @@ extension PostQuestion {
     var dueTimes: [WallTime] {
         switch self {
         case .poll(let poll): [poll.end]
-        case .event(let plan): plan.reminderTimes
+        case .event(let plan): plan.reminderTimes + [plan.currentChase?.time].compactMap { $0 }
         }
     }
 }

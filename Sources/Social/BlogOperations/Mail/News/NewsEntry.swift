@@ -47,7 +47,7 @@ struct NewsEntry {
     }
 
     /// An event, its reminder, or its news.
-    /// - Parameter plan: the event as it is now; nil for a cancellation.
+    /// - Parameter plan: the event as it is now; nil for a cancellation, and for news of later dates.
     init(
         event status: Status, _ plan: EventPlan?, _ news: EventNews?, isReminder: Bool, isAnswered: Bool,
         _ say: Language
@@ -58,7 +58,9 @@ struct NewsEntry {
         let place = plan.flatMap { isHidden || $0.occasion.place.isEmpty ? nil : "📍 \($0.occasion.place)" }
         let times = plan.map { "📅 \(Self.times(of: $0.occasion, say)) (\($0.occasion.zone))" }
         var (headline, lines) = ("", [String?]())
-        if let news {
+        if let news, plan == nil {
+            (headline, lines) = (news.headline(say), [news.text(say)])
+        } else if let news {
             headline = news.headline(say)
             let before = news.former.flatMap { former -> String? in
                 guard let now = plan?.occasion, !former.hasTimeAndPlace(of: now) else { return nil }
@@ -66,6 +68,7 @@ struct NewsEntry {
                 return say("Before: \(Self.times(of: former, say) + place)")
             }
             lines = [headline, before, times, place, news.change.asksAgain ? say("Please answer again.") : nil]
+            if !news.dates.isEmpty { lines += [""] + news.dates.lines(say) }
         } else {
             let (title, words) = (post.details.eventTitle(in: post.shownText), Self.words(of: post, say))
             let rest = (words.prefix { !$0.isNewline } == title ? String(words.dropFirst(title.count)) : words).trimmed
@@ -90,6 +93,7 @@ struct NewsEntry {
         case .cancelled: subject(isCancellation: true)
         case .moved, .postponed: Phrase("An event was moved")
         case .reinstated, .rescheduled: Phrase("An event is no longer cancelled")
+        case .laterDates: Phrase("Dates of an event have changed")
         }
     }
 

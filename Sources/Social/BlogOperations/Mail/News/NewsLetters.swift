@@ -15,9 +15,6 @@ struct NewsLetters: BlogService {
         case late
     }
 
-    /// The time for which an event counts as running if nobody knows its end.
-    private static let usualLength = TimeSpan.hours(3)
-
     let database: BlogDatabase
     let notifications: NotificationService
     let timelines: TimelineService
@@ -128,16 +125,14 @@ struct NewsLetters: BlogService {
                 .event
         }
         let (event, isReadable) = (news?.event ?? id, plan != nil)
-        let end = plan?.lastMoment ?? max(news?.start.moment ?? .epoch, clock.time(of: id)) + Self.usualLength
-        if news?.change == .cancelled {
+        if news?.change == .cancelled || news?.change == .laterDates {
             plan = nil
         } else {
             guard let plan, !plan.isCancelled else { return .obsolete }
             // The event may have moved again, and mails can overtake each other.
-            news = news.map { EventNews($0.change, of: $0.source, title: $0.title, plan.occasion) }
-            news?.former = details.news?.former
+            news?.start = plan.start
         }
-        guard clock.now < end else { return .late }
+        guard let end = index.read({ $0.events.expiry(of: id) }), clock.now < end else { return .late }
 
         let isOpen = plan.map { clock.now < $0.closingTime } == true
         let isAnswered = !isOpen || index.read { $0.events.hasAnswered(mailbox.name, event) }
@@ -145,7 +140,7 @@ struct NewsLetters: BlogService {
         if !hasTexts {
             let kind =
                 news.map { NewsEntry.subject(of: $0.change) }
-                ?? (isReminder ? Phrase("An event begins soon") : Phrase("There is a new event"))
+                ?? (isReminder ? Phrase("Reminder of an event") : Phrase("There is a new event"))
             let requests = [
                 news?.change.asksAgain == true ? say("Please answer again.") : nil,
                 isReminder && !isAnswered ? say("You have not answered yet.") : nil,
