@@ -66,6 +66,7 @@ def server_jobs() -> list[Job]:
         "framing": f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}",
         "audience/drafts": f"Tests/Audience/run {PROGRAM} --part drafts",
         "club/month": f"Tests/Club/run {PROGRAM}",
+        "club/term": f"Tests/Club/run {PROGRAM} --part term",
         "timeline": f"Tests/Timeline/run {PROGRAM}",
         "sign-in/provider": f"Tests/SignIn/run {PROGRAM} --part provider",
         "sign-in/mail": f"Tests/SignIn/run {PROGRAM} --part mail",

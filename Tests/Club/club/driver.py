@@ -10,7 +10,7 @@ from servers.clock import Clock
 from servers.mail_server import Block
 
 from .inboxes import Inboxes, names_day, stop_link
-from .model import ADMIN, CHOIR, DAY, HOUR, OWNER, Answer, Channel, Event, Hearing, Kind, Member, Message, Model, Post
+from .model import ADMIN, CHOIR, DAY, HOUR, OWNER, WEEK, Answer, Channel, Event, Hearing, Kind, Member, Message, Model, Post
 from .site import Site, form_time, links, reader
 
 BUTTONS = {Answer.COMING: "Coming", Answer.MAYBE: "Maybe", Answer.NOT_COMING: "Not coming"}
@@ -217,6 +217,20 @@ class Driver:
         self.site.change(event, "cancel", cancelled="yes" if is_cancelled else "no")
         event.is_on = not is_cancelled
         self.model.tell(Kind.CANCELLED if is_cancelled else Kind.REINSTATED, event)
+
+    def cancel_later_date(self, event: Event) -> None:
+        self.note(f"{event.author} cancels the second week after {event.word}")
+        path = f"/events/{self.site.ids[event.word]}/dates"
+        self.site.people[event.author].fill_in(path, path, off=form_time(event.start + 2 * WEEK)[:10], reason="Holidays")
+        self.model.tell(Kind.DATES, event)
+
+    def chase(self, event: Event) -> None:
+        """The event must go before its usual reminder, which would look the same."""
+        self.note(f"{event.author} reminds those who have not decided on {event.word}")
+        path = f"/events/{self.site.ids[event.word]}"
+        self.site.people[event.author].fill_in(path, f"{path}/remind")
+        event.is_chased = True
+        self.model.tell(Kind.REMINDER, event)
 
     def end_series(self, owner: str, event: Event) -> None:
         self.note(f"{owner} makes {event.word} the last date")

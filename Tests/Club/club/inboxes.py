@@ -14,6 +14,7 @@ WORD = re.compile(r"zq\d+qz")
 # The first match counts. News in the wrong language looks like a second copy of the post.
 HEADLINES = {
     "en": {
+        Kind.DATES: "Dates cancelled: ",
         Kind.REINSTATED: "No longer cancelled: ",
         Kind.CANCELLED: "Cancelled: ",
         Kind.MOVED: "Moved: ",
@@ -22,6 +23,7 @@ HEADLINES = {
         Kind.EDITED: "changed an event|edited a post",
     },
     "de": {
+        Kind.DATES: "Termine abgesagt: ",
         Kind.REINSTATED: "Findet doch statt: ",
         Kind.CANCELLED: "Abgesagt: ",
         Kind.MOVED: "Verlegt: ",
@@ -79,7 +81,8 @@ class Inboxes:
     def hearings(self, member: Member, channel: Channel, source: str) -> set[Hearing]:
         text = re.sub("<[^>]*>", "", source) if channel == Channel.PAGE else source
         kind = next((kind for kind, words in HEADLINES[member.language].items() if re.search(words, text)), Kind.POST)
-        words = [self.dated(word, source) for word in WORD.findall(text)]
+        # Only the last date of a series cancels later ones.
+        words = [self.series[word][-1].word if kind == Kind.DATES else self.dated(word, source) for word in WORD.findall(text)]
         if kind == Kind.GONE and not words:
             words = [word for time, word in self.vanished.items() if time in text] or ["an unknown event"]
         return {Hearing(word, kind, member.name, channel) for word in words}

@@ -1,4 +1,4 @@
-"""Plays each seed's month on a new site, or measures one cancellation, or mail through a provider that refuses."""
+"""Plays each seed's month on a new site, or measures one cancellation, mail through a provider that refuses, or a term."""
 
 import argparse
 import tempfile
@@ -7,7 +7,7 @@ from random import Random
 from servers import BROKEN, PATIENCE, Failed, Program, finish, tail
 from servers.clock import Clock
 
-from . import cancellation, month, provider
+from . import cancellation, month, provider, term
 from .driver import Driver
 from .model import Model
 from .site import new_site
@@ -43,6 +43,8 @@ def measure(options: argparse.Namespace) -> tuple[int, int]:
         program = Program(options.program, folder)
         if options.part == "provider":
             rows = provider.measure(program, MEMBERS, options.patience)
+        elif options.part == "term":
+            rows = term.measure(program, options.patience)
         else:
             rows = cancellation.figures(cancellation.measure(program, MEMBERS, options.patience), CANCELLATION_SECONDS)
     for what, measured, required, is_met in rows:
@@ -56,7 +58,7 @@ def main() -> None:
     parser.add_argument("program")
     parser.add_argument("--start", type=int, default=1, help="the first seed")
     parser.add_argument("--seeds", type=int, default=1, help="the number of seeds")
-    parser.add_argument("--part", choices=("month", "cancellation", "provider"), default="month")
+    parser.add_argument("--part", choices=("month", "cancellation", "provider", "term"), default="month")
     parser.add_argument("--patience", type=float, default=PATIENCE, help="the seconds after which news counts as lost")
     parser.add_argument("--verbose", action="store_true", help="also print the steps of a month that passes")
     options = parser.parse_args()

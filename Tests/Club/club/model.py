@@ -27,6 +27,7 @@ class Kind(StrEnum):
     MOVED = auto()
     CANCELLED = auto()
     REINSTATED = auto()
+    DATES = auto()  # later dates of a series are cancelled
     REMINDER = auto()
     GONE = auto()  # the event has vanished with its group
     EDITED = auto()  # no story changes an event's words, so nobody may hear this
@@ -80,6 +81,8 @@ class Event(Post):
     is_on: bool = True
     # Only the newest date of a series is weekly.
     is_weekly: bool = False
+    # Whether its reminder comes from an owner's button.
+    is_chased: bool = False
     answers: dict[str, Answer] = field(default_factory=dict)
     # Also has those whose answers were for another day.
     guests: set[str] = field(default_factory=set)
@@ -168,7 +171,7 @@ def duty(member: Member, channel: Channel, kind: Kind, post: Post) -> Duty:
         return only_if(is_notified)
     answer = post.answers.get(member.name)
     if kind == Kind.REMINDER:
-        return only_if(post.is_on and (is_notified if answer is None else answer == Answer.COMING))
+        return only_if(post.is_on and (is_notified if answer is None else answer == (Answer.MAYBE if post.is_chased else Answer.COMING)))
     if not is_notified and member.name not in post.guests:
         return Duty.MUST_NOT
     # A deleted group leaves no post that an app could list.

@@ -103,6 +103,8 @@ def undecided(club: Driver) -> Story:
 def deleted(club: Driver) -> Story:
     event = rehearsal(club, 3, club.random.choice([CHOIR, ALL_MEMBERS]))
     yield
+    club.chase(event)
+    club.settle()
     club.delete(event)
 
 
@@ -189,6 +191,8 @@ def weekly(club: Driver) -> Story:
     club.set_cancelled(dates[1])
     yield from repeat(None, 7)
     club.collect_answers(dates[2])
+    club.cancel_later_date(dates[2])
+    club.settle()
     club.end_series(other, dates[2])
 
 

@@ -96,7 +96,7 @@ def subscribed(address: str) -> dict[str, tuple[object, ...]]:
         for e in vobject.readOne(reply.text, validate=True).contents.get("vevent", [])
     }
     assert one == other
-    return {uid.rpartition("-")[2]: facts for uid, facts in one.items()}
+    return {uid.split("-", 2)[2]: facts for uid, facts in one.items()}
 
 
 @function
@@ -110,7 +110,7 @@ def agenda() -> None:
     for number in range(5):
         b.status_post(f"Later {number}")
     assert re.search(rf'class="next-event">\s*<a href="/posts/{event}"', bob.get("/home").text)
-    assert "@bob" in bob.get(f"/events/{event}").text.partition("No answer yet (")[2]
+    assert ">bob<" in bob.get(f"/events/{event}").text.partition("No answer yet (")[2]
     versions = [subscribed(address)[event]]
     for action, fields in (("edit", {"start": f"{day}T20:00"}), ("cancel", {})):
         alice.fill_in(f"/events/{event}/edit", f"/events/{event}/{action}", **fields)
@@ -121,6 +121,34 @@ def agenda() -> None:
     assert requests.get(address + "x", timeout=30).status_code == 404
     bob.fill_in("/events/calendar", "/events/calendar/revoke")
     assert requests.get(address, timeout=30).status_code == 404
+
+
+@function
+def later_dates() -> None:
+    event = post(title="Sculling", weekly="yes")
+    path, day, reason = f"/events/{event}/dates", f"{YEAR}-07-08", "<b>Regatta</b> & rest"
+    assert bob.get("/events").text.count("Sculling") == 12 and bob.get(path).status == 403
+    stale = alice.form(path, path)
+    for fields, words in (({"off": f"{YEAR}-07-09"}, "next 12 dates"), ({"off": "soon"}, "next 12 dates"), ({"reason": "x" * 201}, "200")):
+        refused = alice.send(alice.form(path, path), **{"off": day, "reason": reason} | fields)
+        assert refused.status == 422 and words in refused.text and html.escape(fields.get("reason", reason)) in refused.text
+    alice.fill_in(path, path, off=day, reason=reason)
+    # A form from before that change keeps it.
+    alice.submit(stale, off="next", reason="Flood")
+    agenda = bob.get("/events").text
+    assert agenda.count(html.escape(reason)) == 1 and "Flood" in agenda and "Flood" in b.status(event)["content"]
+    a.status_delete(event)
+
+
+@function
+def reminding() -> None:
+    page = f"/events/{post()}"
+    assert "Remind them" not in bob.get(page).text
+    alice.submit(alice.form(page, f"/posts/{page.rpartition('/')[2]}/vote"), choice="0")
+    form = alice.form(page, f"{page}/remind")
+    assert re.findall(r"<h2>([\w ]+) \(", alice.page.html) == ["No answer yet", "Coming"]
+    assert alice.send(form).status == 303 and "Remind them" not in alice.get(page).text
+    assert alice.send(form).status == 422
 
 
 @function

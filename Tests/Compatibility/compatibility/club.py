@@ -162,7 +162,11 @@ class Season(Club):
         """The start and state of each event at ben's secret address, by its title."""
         response = self.cluster.browser().request("GET", self.notes["calendar address"])
         events = [dict(re.findall(r"^([A-Z]+)[^:\n]*:(.*?)\r?$", part, re.MULTILINE)) for part in response.text.split("BEGIN:VEVENT")[1:]]
-        found = {event["SUMMARY"]: {key: event.get(key) for key in ("UID", "DTSTART", "LOCATION", "STATUS")} for event in events}
+        found: Document = {}
+        # Since 0.6.0, a title begins with its group, and a weekly event is followed by its later dates.
+        for event in events:
+            facts = {key: event.get(key) for key in ("UID", "DTSTART", "LOCATION", "STATUS")}
+            found.setdefault(event["SUMMARY"].removeprefix("Choir: "), facts)
         return {"status": response.status, "events": found}
 
     def joins(self, who: str) -> bool:

@@ -8,6 +8,7 @@ import threading
 import time
 from contextlib import suppress
 from dataclasses import dataclass
+from email.message import Message
 from functools import cached_property
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any, Self
@@ -29,6 +30,7 @@ class Push:
     phone: str
     body: bytes
     arrival: float  # by `time.monotonic`
+    headers: Message
 
     @cached_property
     def message(self) -> Any:
@@ -74,5 +76,5 @@ class Handler(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         length = int(self.headers.get("Content-Length", 0))
         if length and len(body := self.rfile.read(length)) == length:
-            self.server.accepted.append(Push(self.path[1:], body, time.monotonic()))
+            self.server.accepted.append(Push(self.path[1:], body, time.monotonic(), self.headers))
             self.wfile.write(b"HTTP/1.1 201 Created\r\nContent-Length: 0\r\nConnection: close\r\n\r\n")

@@ -102,6 +102,10 @@ struct ManualLimitTests {
         "days until an event begins or ends: about five years": Occasion.daysAhead,
         "days that a weekly event lasts": Occasion.weeklyDays,
         "coming events in an agenda, and past ones in its calendar": EventService.listed,
+        "weeks of a weekly event in an agenda or a calendar": EventPlan.shownWeeks,
+        "later dates of all weekly events in one agenda or calendar": AgendaDate.mostCalculated,
+        "characters of a cancellation's reason": DaysOff.reasonLength,
+        "bytes of a cancellation's reason": DaysOff.reasonBytes,
         "events of one group that an agenda examines": Agendas.examined,
         "days that a calendar's address keeps past events": Calendars.pastDays,
 
