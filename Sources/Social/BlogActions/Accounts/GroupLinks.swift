@@ -52,10 +52,11 @@ package struct GroupLinks: BlogService {
 
     // MARK: - After a removal
 
-    /// The links that somebody who was removed may still have, and could use under another name: the group's own, and
-    /// invitations to it that have been used.
+    /// The links that somebody who was removed, or has left the site, may still have and could use under another name:
+    /// the group's own, and invitations to it that have been used.
     private func links(knownToRemovedMembersOf group: TopicState) async throws -> [Invitation] {
-        guard let removal = group[.removed].since.values.max() else { return [] }
+        let removals = [GroupMark.removed, .departed].flatMap { group[$0].since.values }
+        guard let removal = removals.max() else { return [] }
         var found: [Invitation] = []
         for link in try await accounts.invitations(madeBy: nil)
         where link.groups.contains(group.id) && link.id < removal && !link.isUsedUp

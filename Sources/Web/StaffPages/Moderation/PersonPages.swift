@@ -44,6 +44,7 @@ struct PersonPages: PageArea {
             page.points = [
                 say("They are signed out everywhere, and get no more mail."),
                 say("They leave all groups. A group that only they own passes to its longest-standing member."),
+                say("They may still have a group’s link. Its owners can end it under Members."),
                 say("Their weekly events end after the next date."),
                 say("Their profile, posts and files stay. They can still download or delete them."),
             ]

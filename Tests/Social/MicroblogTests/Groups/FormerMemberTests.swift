@@ -63,6 +63,17 @@ struct FormerMemberTests {
         }
     }
 
+    @Test("may still have the group's link, so its owners are offered to end it")
+    func link() async throws {
+        try await TestChoir.use { (choir) async throws in
+            let links = choir.blog.accounts.groupLinks
+            try await links.create(for: choir.id, by: choir.bob)
+            #expect(try await !links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
+            try await leave("carol", choir.blog)
+            #expect(try await links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
+        }
+    }
+
     @Test("stays out of a deleted group that is brought back")
     func deletedGroup() async throws {
         try await TestChoir.use { (choir) async throws in
