@@ -34,7 +34,7 @@ package struct AgendaDate: Sendable {
     }
 
     /// A server that cannot read the zone's rules knows no other weeks. `WeeklyEvents` reports that.
-    private static func otherWeeks(of event: ShownEvent) -> [AgendaDate] {
+    static func otherWeeks(of event: ShownEvent) -> [AgendaDate] {
         let plan = event.plan
         guard let zone = try? ZoneTables.system.zone(plan.pattern.zone) else { return [] }
         return (plan.skippedDays + plan.laterDays).map {

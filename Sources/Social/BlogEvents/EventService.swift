@@ -2,8 +2,8 @@ import BlogActions
 import BlogIndexing
 import BlogModel
 import BlogStore
-import BlogTimelines
 import BlogText
+import BlogTimelines
 import Localization
 import TupleSpace
 import ZoneInfo
@@ -29,15 +29,6 @@ package struct ShownEvent: Sendable {
         self.status = status
         self.plan = plan
     }
-}
-
-/// The little that the frame of a page shows of an event.
-package struct NextDate: Equatable, Sendable {
-    package let id: TupleID
-    package let title: String
-    package let plan: EventPlan
-
-    package var start: EventTime { plan.start }
 }
 
 /// Reads, lists, changes and cancels events. `PostService` publishes them, and takes their answers as votes.
@@ -95,27 +86,9 @@ package struct EventService: BlogService {
     /// These events and the other weeks of their series, by their start.
     package func dates(of events: [ShownEvent]) -> [AgendaDate] { AgendaDate.all(of: events, in: database) }
 
-    /// The first events that the user has not declined, without those that a filter matches. Only an event's first reader at this
-    /// server reads its tuple.
+    /// The first dates that are neither cancelled nor declined, without the events that a filter matches.
     package func nextDates(of user: SignedInUser, limit: Int) async throws -> [NextDate] {
-        let now = clock.now
-        let next = index.read { $0.events.agendas.next(of: user.name, at: now, limit: limit) }
-        var events: [TitledEvent] = []
-        for (id, known) in next.events {
-            if let known {
-                events.append(known)
-            } else if let event = try await posts.timelines.statuses([id], for: user.reader).first.flatMap(
-                ShownEvent.init)
-            {
-                let titled: TitledEvent = (event.title, event.plan, event.status.changed { $0.filters = [] })
-                index.read { $0.events.agendas.remember(titled, readAt: next.version) }
-                events.append(titled)
-            }
-        }
-        guard !events.isEmpty else { return [] }
-        return zip(events, posts.timelines.filtered(events.map(\.status), for: user.name)).compactMap { event, status in
-            status.filterTitle(in: .home) == nil ? NextDate(id: status.id, title: event.title, plan: event.plan) : nil
-        }
+        try await NextDates(database: database, timelines: posts.timelines).first(limit, of: user)
     }
 
     package func next(of user: SignedInUser) async throws -> NextDate? { try await nextDates(of: user, limit: 1).first }

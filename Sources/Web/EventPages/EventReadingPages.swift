@@ -40,12 +40,11 @@ struct EventReadingPages: PageArea {
             html: PostView(event.status, clock, back: path, viewer: viewer, in: nil, as: .thread).html)
         let (silent, answering) = (events.unanswered(event, for: user), events.names(answering: event, for: user))
         let (titles, lists) = ([say("No answer yet")] + EventAnswer.titles(in: say), [silent] + answering)
-        let namesakes = Dictionary(grouping: lists.joined()) { $0.plainName.lowercased() }
         view.answers = zip(titles, lists).filter { !$1.isEmpty }.map { title, accounts in
             let people = accounts.map { account in
                 EventView.Person(
                     name: account.plainName,
-                    handle: namesakes[account.plainName.lowercased()]?.count == 1 ? nil : account.name.text,
+                    handle: listedHandle(of: account, viewer),
                     url: PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name))
             }
             return .init(
@@ -65,7 +64,6 @@ struct EventReadingPages: PageArea {
 private struct EventView: FramedView {
     struct Person: Encodable, Sendable {
         var name: String
-        /// Nil unless somebody else on the page has the same name.
         var handle: String?
         var url: String
     }

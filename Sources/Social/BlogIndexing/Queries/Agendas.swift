@@ -15,15 +15,25 @@ package struct Agendas {
         candidates(of: name, from: time).filter { isShown($0.post, to: name) }
     }
 
-    /// The first events that are neither over nor cancelled, and that the person has not declined.
-    /// - Returns: also their posts, if those are remembered, and the version for `remember`.
-    package func next(of name: AccountName, at now: WallTime, limit: Int)
-        -> (events: [(id: TupleID, known: TitledEvent?)], version: Int)
-    {
+    /// An event that has a date to which the person may come.
+    package struct Upcoming {
+        package let id: TupleID
+        /// Nil unless its post is remembered.
+        package let known: TitledEvent?
+        /// Whether the post's own date is neither cancelled nor declined.
+        package let isExpected: Bool
+        package let repeats: Bool
+    }
+
+    /// The events that have the person's first dates.
+    /// - Returns: also the version for `remember`.
+    package func next(of name: AccountName, at now: WallTime, limit: Int) -> (events: [Upcoming], version: Int) {
         let cache = state.polls.knownAgendas
-        var events: [(id: TupleID, known: TitledEvent?)] = []
-        for id in expected(by: name, at: now) where events.count < limit && isShown(id, to: name) {
-            events.append((id, cache.posts[id]))
+        var (events, rest): ([Upcoming], Int) = ([], limit)
+        for (id, isExpected, isWeekly) in expected(by: name, at: now) where rest > 0 && isShown(id, to: name) {
+            let repeats = isWeekly && state.events.willRepeat(id)
+            events.append(Upcoming(id: id, known: cache.posts[id], isExpected: isExpected, repeats: repeats))
+            if isExpected { rest -= 1 }
         }
         return (events, cache.version)
     }
@@ -32,17 +42,21 @@ package struct Agendas {
         if state.polls.knownAgendas.version == version { state.polls.knownAgendas.remember(event) }
     }
 
-    private func expected(by name: AccountName, at now: WallTime) -> [TupleID] {
+    private func expected(by name: AccountName, at now: WallTime) -> [KnownAgendas.Candidate] {
         let (cache, groups) = (state.polls.knownAgendas, state.groupFeeds.memberships(of: name))
         if let known = cache.agendas[name], now <= known.end, known.groups.count == groups.count,
             known.groups.allSatisfy({ groups.index(forKey: $0) != nil })
         {
             return known.events
         }
-        let first = candidates(of: name, from: now).filter { post, plan in
-            !plan.isCancelled && state.events.answer(of: name, plan, in: post).flatMap { EventAnswer($0) } != .notComing
-        }.prefix(KnownAgendas.limits.eventsPerReader)
-        let (events, end) = (first.map(\.post), first.map(\.plan.lastMoment).min() ?? .distantFuture)
+        var (events, end): ([KnownAgendas.Candidate], WallTime) = ([], .distantFuture)
+        for (post, plan) in candidates(of: name, from: now) where events.count < KnownAgendas.limits.eventsPerReader {
+            let answer = state.events.answer(of: name, plan, in: post).flatMap { EventAnswer($0) }
+            let isExpected = !plan.isCancelled && answer != .notComing
+            guard isExpected || plan.occasion.isWeekly else { continue }
+            events.append((post, isExpected, plan.occasion.isWeekly))
+            end = min(end, plan.lastMoment)
+        }
         cache.remember(.init(groups: Array(groups.keys), events: events, end: end), of: name)
         return events
     }

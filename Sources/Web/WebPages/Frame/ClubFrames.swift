@@ -81,9 +81,15 @@ struct ClubFrames: PagePart {
         let now = clock.now
         return parts.nextDates.result(for: .init(dates: dates, day: now.dayNumber), of: user.name, say) {
             dates.map { date -> HTML in
-                let title: HTML = "<a href=\"\(PagePath.id(ofPost: date.id))\" dir=\"auto\">\(date.title)</a>"
-                return "<li>\(EventDate(date.plan, seenFrom: now, say).html(title: title, note: ""))</li>"
+                let title: HTML = "<a href=\"\(date.path)\" dir=\"auto\">\(date.title)</a>"
+                return
+                    "<li>\(EventDate(EventPlan(date.occasion), seenFrom: now, say).html(title: title, note: ""))</li>"
             }.joined()
         }
     }
+}
+
+extension NextDate {
+    /// Only the agenda has the later weeks.
+    var path: String { isCalculated ? "/events" : PagePath.id(ofPost: id) }
 }

@@ -51,8 +51,7 @@ struct HomePages: PageArea {
             // A club's frame has the next dates, and no topics.
             if !viewer.isInClub {
                 if let next = try await events.next(of: user), !view.firstPosts.contains(next.id.rawValue) {
-                    view.nextEvent = .init(
-                        title: next.title, time: next.start.words(say), url: PagePath.id(ofPost: next.id))
+                    view.nextEvent = .init(title: next.title, time: next.start.words(say), url: next.path)
                 }
                 timelineViews.addActivity(to: &view, nil, viewer.user?.reader)
             }

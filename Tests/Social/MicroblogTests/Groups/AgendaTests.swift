@@ -71,6 +71,28 @@ struct AgendaTests {
         }
     }
 
+    @Test("The next dates include later weeks, without those that are cancelled")
+    func nextDates() async throws {
+        try await TestRehearsal.use { (club) async throws in
+            let events = club.blog.events
+            let plan = try await events.event(club.id, for: club.bob.reader).plan
+            func days() async throws -> [UInt64] {
+                try await events.nextDates(of: club.bob, limit: 3).map { $0.start.day - plan.start.day }
+            }
+            #expect(try await days() == [0, 7, 14])
+            var draft = Draft(message: "Concert", topic: club.group.topic)
+            let start = EventTime(club.start + .days(9), offsetMinutes: 0)
+            draft.details.question = .event(
+                EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "", isWeekly: false)))
+            _ = try await club.blog.posts.post(draft, as: club.carol)
+            #expect(try await days() == [0, 7, 9])
+            try await events.setCancelled(
+                true, andLater: [plan.start.day + 7: true], club.id, because: "", as: club.carol)
+            #expect(try await days() == [9, 14, 21])
+            #expect(try await events.nextDates(of: club.bob, limit: 2).map(\.isCalculated) == [false, true])
+        }
+    }
+
     @Test("Home's event follows edits, answers and time")
     func home() async throws {
         try await TestRehearsal.use { (club) async throws in
@@ -79,7 +101,7 @@ struct AgendaTests {
             try await club.blog.posts.edit(club.id, "Concert", PostDetails(), as: club.carol)
             for user in [club.bob, club.carol] { #expect(try await events.next(of: user)?.title == "Concert") }
             try await club.answer(.notComing, as: club.bob)
-            #expect(try await events.next(of: club.bob)?.id == nil)
+            #expect(try await events.next(of: club.bob)?.start.moment == club.start + .days(7) - .hours(1))
             club.go(to: club.start + .days(1))
             #expect(try await events.next(of: club.carol)?.id == nil)
         }

@@ -5,9 +5,11 @@ import TupleSpace
 ///
 /// It holds only candidates, so blocks and rights need not clear it.
 final class KnownAgendas: IndexTable {
+    typealias Candidate = (post: TupleID, isExpected: Bool, isWeekly: Bool)
+
     struct Agenda {
         let groups: [GroupPostTable.Number]
-        let events: [TupleID]
+        let events: [Candidate]
         /// When the first of these events is over.
         let end: WallTime
     }
@@ -35,4 +37,5 @@ final class KnownAgendas: IndexTable {
 }
 
 /// One of a reader's next events. Its status is that of any reader, and serves only to apply filters.
-package typealias TitledEvent = (title: String, plan: EventPlan, status: Status)
+/// Its dates are its own, and then the later weeks that are not cancelled.
+package typealias TitledEvent = (title: String, dates: [Occasion], status: Status)
