@@ -118,7 +118,9 @@ const readPicture = async (input, file) => {
 };
 
 // Puts a draft's file back. It is uploaded only with the post, and not by each page that shows the draft.
-export const restoreFile = async (input, file) => setFile(input, ...await readPicture(input, file));
+export const restoreFile = (input, file) => {
+  adding = adding.then(async () => setFile(input, ...await readPicture(input, file))).catch((error) => refuse(input.form, file, error.message));
+};
 
 // The reason why the server would refuse a file, as far as the browser can tell.
 const objection = (input, file) => {

@@ -3,7 +3,7 @@ import { forget, gist, hasNoDraft, isPicture, keep, keepPictures, keptPictures, 
 import { write } from "./compose.js";
 import { carried, ownServers } from "./arrival.js";
 import { showLimit } from "./counter.js";
-import { prepareAttachments, provideSlot, restoreFile } from "./attachments.js";
+import { prepareAttachments, provideSlot, restoreFile, whenAdded } from "./attachments.js";
 import { openFilled, prepareTools } from "./tools.js";
 import { prepareEmoji, textBoxes } from "./names.js";
 import { prepareReaders } from "./readers.js";
@@ -34,7 +34,8 @@ const fill = async (form, fields) => {
     grow(box);
   }
   form.dispatchEvent(new Event("input"));
-  for (const [name, value] of fields) if (value.size && form.elements[name]) await restoreFile(form.elements[name], value);
+  for (const [name, value] of fields) if (value.size && form.elements[name]) restoreFile(form.elements[name], value);
+  await whenAdded();
 };
 
 const watchFields = (form) => {
