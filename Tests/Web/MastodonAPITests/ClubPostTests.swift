@@ -85,7 +85,7 @@ struct ClubPostTests {
             let edited = try await crew.ada.json("PUT", "v1/statuses/\(id)", poll.adding(["status": .string(source)]))
             #expect(edited["content"] == status["content"])
             let page = try await dee.page("/posts/\(id)/votes")
-            #expect(page.text.contains("Day 10 (1)") && page.links.contains { $0.text == "bob" })
+            #expect(page.text.contains("Day 10 (1)") && page.links.contains { $0.text.hasPrefix("bob") })
             let copy = try await crew.ada.say(source, poll)
             #expect(try await dee.get("/posts/\(copy)/votes").status == 200)
             let secret = try await crew.ada.say("When?", poll.adding(["local_only": true]))

@@ -80,7 +80,7 @@ struct PollView {
             HTML(text: say("\(results.voters) voters")), results.question.hasEnd ? end : nil,
             isSecret
                 ? HTML(text: say("results are shown at the end"))
-                : voters.map { "<a href=\"\($0)\">\(say("See who voted"))</a>" },
+                : voters.map { "<a href=\"\($0)#answers\">\(say("See who voted"))</a>" },
         ]
         return parts.compactMap { $0 }.joined(separator: " · ")
     }

@@ -28,12 +28,13 @@ struct PollRoutes: PageArea {
             throw BlogError(.notFound, "This post has no poll that shows names.")
         }
         let (path, say) = (PagePath.votes(in: status.original.id), viewer.say)
-        let options = zip(poll.options, posts.voters(in: status, for: user) ?? []).map { option, accounts in
+        let chosen = zip(poll.options, posts.voters(in: status, for: user) ?? []).filter { !$1.isEmpty }
+        let options = chosen.map { option, accounts in
             VotesView.Option(
-                text: option, count: say.number(accounts.count), isEmpty: accounts.isEmpty,
+                text: option, count: say.number(accounts.count),
                 people: accounts.map {
                     .init(
-                        name: $0.plainName, handle: $0.name.text,
+                        name: $0.plainName, handle: listedHandle(of: $0, viewer),
                         url: PagePath.person($0.name) ?? PagePath.id(ofPerson: $0.name))
                 })
         }
@@ -47,14 +48,13 @@ struct PollRoutes: PageArea {
 private struct VotesView: FramedView {
     struct Voter: Encodable, Sendable {
         var name: String
-        var handle: String
+        var handle: String?
         var url: String
     }
 
     struct Option: Encodable, Sendable {
         var text: String
         var count: String
-        var isEmpty: Bool
         var people: [Voter]
     }
 

@@ -21,6 +21,8 @@ export const undescribed = (form) => [...keptFields(form), ...chosenFields(form)
 const pdfs = new WeakSet();
 const isPlayed = (file) => !pdfs.has(file) && (/^(video|audio)\//.test(file.type) || /\.(mov|mkv|m4[av]|opus|flac)$/i.test(file.name));
 const changed = (form) => form.dispatchEvent(new Event("input"));
+// This copies all files, so it happens once after several were added.
+export const storeDraft = (form) => form.dispatchEvent(new Event("change"));
 const refuse = (form, file, reason) => form.querySelector(".sending").append(make("bdi", {}, file.name), ": ", reason, " ");
 
 // The upload of each field's file. Servers delete an unused file after an hour.
@@ -39,7 +41,7 @@ const setFile = (input, file, ...thumbnail) => {
   slot.hidden = !file;
   slot.querySelector(".thumbnail").replaceChildren(...thumbnail);
   changed(input.form);
-  input.form.dispatchEvent(new Event("change"));
+  if (!file) storeDraft(input.form);
 };
 
 // The progress of each form's current uploads.
@@ -114,7 +116,11 @@ const readPicture = async (input, file) => {
     return [file, make("bdi", {}, file.name)];
   }
   const bitmap = !isPlayed(file) && await createImageBitmap(file).catch(() => null);
-  return bitmap ? [await shrink(file, bitmap, input), paint(bitmap, 320)] : [file];
+  if (!bitmap) return [file];
+  const picture = [await shrink(file, bitmap, input), paint(bitmap, 320)];
+  // A phone has no memory for twenty decoded photos.
+  bitmap.close();
+  return picture;
 };
 
 // Puts a draft's file back. It is uploaded only with the post, and not by each page that shows the draft.
@@ -159,6 +165,7 @@ const addFiles = (element, list) => {
       await addFile(form, tray, file).catch((error) => refuse(form, file, error.message));
     }
     if (files[0]) form.querySelector(".sending").append(say("A post has at most {1} attachments. Files left out: {2}.", most, files.length));
+    storeDraft(form);
     // The uploads begin together, so that their progress counts to its real end.
     for (const input of chosenFields(tray)) if (!former.includes(input)) startUpload(input);
   }).catch((error) => tell(form, error.message));

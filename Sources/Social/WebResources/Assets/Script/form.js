@@ -3,7 +3,7 @@ import { forget, gist, hasNoDraft, isPicture, keep, keepPictures, keptPictures, 
 import { write } from "./compose.js";
 import { carried, ownServers } from "./arrival.js";
 import { showLimit } from "./counter.js";
-import { prepareAttachments, provideSlot, restoreFile, whenAdded } from "./attachments.js";
+import { prepareAttachments, provideSlot, restoreFile, storeDraft, whenAdded } from "./attachments.js";
 import { openFilled, prepareTools } from "./tools.js";
 import { prepareEmoji, textBoxes } from "./names.js";
 import { prepareReaders } from "./readers.js";
@@ -36,6 +36,7 @@ const fill = async (form, fields) => {
   form.dispatchEvent(new Event("input"));
   for (const [name, value] of fields) if (value.size && form.elements[name]) restoreFile(form.elements[name], value);
   await whenAdded();
+  if (fields.some(([, value]) => value.size)) storeDraft(form);
 };
 
 const watchFields = (form) => {
