@@ -44,7 +44,7 @@ def read_above(bob, app, first):
     """Messages that arrive below the window are counted and announced, and stay unread."""
     address = bob.url
     bob.goto(HERE + "/about")
-    for number in range(25):
+    for number in range(35):
         post(app, HERE, f"{EVERYBODY} Earlier {number}", in_reply_to_id=first, visibility="direct")
     bob.goto(address)
     expect(bob.locator("#unread")).to_be_in_viewport()
@@ -89,7 +89,10 @@ def be_refused(page):
 
 
 def talk_while_the_leader_dies(pages):
-    address, process = SERVERS[pages[0].request.get(f"{HERE}/cluster", headers={"Accept": "application/json"}).json()["leader"]]
+    overview = pages[0].context.new_page()
+    overview.goto(f"{HERE}/cluster")
+    address, process = SERVERS[overview.locator(".card.leader h2").inner_text().split()[0]]
+    overview.close()
     stranded = [page for page in pages if page.url.startswith(address)]
     assert len(stranded) == 2
     for turn in range(10):
@@ -119,7 +122,7 @@ def talk_while_the_leader_dies(pages):
 
 with sync_playwright() as playwright:
     chromium = launch(playwright)
-    alice = chromium.new_page()
+    alice = chromium.new_context().new_page()
     set_up(alice, HERE, SECRET, "alice")
     invitation = invite(alice, 5)
     bases = [address for address, _ in SERVERS.values()] * 2

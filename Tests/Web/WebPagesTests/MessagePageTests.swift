@@ -129,7 +129,7 @@ struct MessagePageTests {
     func seen() async throws {
         try await withPeople { alice, bob, carol in
             var posts: [String] = []
-            for number in 0..<30 { posts.append(try place(try await write("n\(number)", to: "bob", by: alice)).post) }
+            for number in 0..<40 { posts.append(try place(try await write("n\(number)", to: "bob", by: alice)).post) }
             let path = try place(try await bob.get("/messages/post/\(posts[0])")).conversation
             func open(_ query: String = "") async throws -> String {
                 let headers = ["Cookie": bob.cookie, "User-Agent": "Mozilla/5.0"]

@@ -9,6 +9,8 @@ import TupleSpace
 struct ConversationPages: PageArea {
     /// Messages of one person that are closer together share one heading.
     private static let pause = TimeSpan.minutes(10)
+    /// With each new message, an open page learns of changes to so many of the last ones.
+    private static let refreshed = 8
 
     let parts: PageParts
 
@@ -66,7 +68,7 @@ struct ConversationPages: PageArea {
     private func page(_ id: UInt64, before: TupleID?, since: TupleID?, of user: SignedInUser) async throws
         -> ConversationPage
     {
-        let limit = GatewayLimits.postsPerPage
+        let limit = since == nil ? GatewayLimits.postsPerPage : Self.refreshed
         let page = try await timelines.conversation(id, before: before, upTo: limit, reachingBackTo: since, of: user)
         guard before == nil, since == nil, let unread = page.firstUnread, unread < page.posts.first?.id ?? .zero else {
             return page
@@ -97,8 +99,9 @@ struct ConversationPages: PageArea {
         to view: inout ConversationView, for people: [Account], answering first: TupleID, _ viewer: Viewer
     ) async {
         view.notices = [RemoteUsers.noticeOfOtherAdmins(for: people, viewer.say)].compactMap { $0 }
+        view.notices += people.filter { $0.standing == .left }.map { viewer.say(BlogError.hasLeft($0.name)) }
         let reachable = people.filter { $0.remote == nil || viewer.isFederated && accounts.holdsHandle($0) }
-        guard people.isEmpty || !reachable.isEmpty else { return }
+        guard people.isEmpty || reachable.contains(where: { $0.standing != .left }) else { return }
         var form = postForms.messageForm(to: reachable, back: "/messages/\(view.id)", viewer)
         (form.inReplyTo, form.isOpen) = (first.description, true)
         view.form = await formReaders.added(to: form, viewer)

@@ -102,6 +102,8 @@ const merge = (page) => {
     const editOf = (one) => one.querySelector(".by > .quiet")?.title;
     if (known && post !== posts[0]) known.parentElement.className = item.className;
     if (known && editOf(known) !== editOf(post)) known.replaceWith(post);
+    // The number of likes may have changed.
+    else known?.querySelector(":scope > .marks:not(:focus-within, :hover, :has([open]))")?.replaceWith(post.querySelector(":scope > .marks"));
     if (known) continue;
     const isNew = entryOf(post) > seenUpTo;
     if (entryOf(post) > newestOf(postsOf())) listOf().append(item);
