@@ -178,7 +178,7 @@ package struct EventService: BlogService {
 
     private func requireTermPlanning() throws(BlogError) {
         guard database.upgrade.offers(.termPlanning) else {
-            throw BlogError(.notReady, "This works as soon as all servers of the site are upgraded.")
+            throw BlogError(.notReady, "This works once all servers are upgraded.")
         }
     }
 

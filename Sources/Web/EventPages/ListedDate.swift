@@ -63,7 +63,7 @@ struct ListedDate {
     private var row: HTML {
         let plan = date.plan
         let place: HTML = group.map { " · <bdi>\($0)</bdi>" } ?? ""
-        let reason: HTML = showsWords && !plan.reason.isEmpty ? " <bdi>\(plan.reason)</bdi>" : ""
+        let reason: HTML = showsWords && !plan.reason.isEmpty ? " · <bdi>\(plan.reason)</bdi>" : ""
         let facts: HTML =
             plan.isCancelled
             ? "<strong class=\"over\">\(say("Cancelled"))</strong>\(reason)\(place)"

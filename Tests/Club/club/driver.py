@@ -111,7 +111,7 @@ class Driver:
             now = self.clock.now()
             self.await_next_dates(now)
             for event in self.events:
-                if event.reminder in reminders and event.reminder <= now:
+                if event.is_on and event.reminder in reminders and event.reminder <= now:
                     self.note(f"it is a day before {event.word}")
                     self.model.tell(Kind.REMINDER, event)
             if time not in reminders:
