@@ -149,7 +149,8 @@ def open_a_pdf(browser, page):
     context = browser.new_context(storage_state=page.context.storage_state(), viewport=PHONE, service_workers="block")
     context.add_init_script(HOME_SCREEN)
     app = context.new_page()
-    app.goto(f"{HERE}/latest")
+    with app.expect_response(lambda reply: "/assets/files.js" in reply.url):
+        app.goto(f"{HERE}/latest")
     link, dialog = app.get_by_role("link", name="Minutes.pdf"), app.get_by_role("dialog", name="Minutes.pdf")
     link.click()
     dialog.get_by_role("button", name="Open or save").click()

@@ -34,6 +34,7 @@ package struct Asset: Sendable {
     package static let composerScript = Asset("composer.js", "text/javascript; charset=utf-8", PageScript.composer)
     /// The script and the stylesheet of a conversation.
     package static let chatScript = Asset("chat.js", "text/javascript; charset=utf-8", PageScript.chat)
+    package static let fileScript = Asset("files.js", "text/javascript; charset=utf-8", PageScript.files)
     package static let chatStyle = Asset(
         "chat.css", "text/css; charset=utf-8",
         Array(PageStyle.packed(String(decoding: Resource.bytes("chat.css"), as: UTF8.self)).utf8))
@@ -67,7 +68,7 @@ package struct Asset: Sendable {
     package static let all = [
         styleFile, script, composerScript, pushScript, passkeyScript, zoneScript, bird, manifest, icon, smallIcon,
         thumbnail,
-        menuIcons, chatScript, chatStyle,
+        menuIcons, chatScript, chatStyle, fileScript,
     ]
 
     /// The stylesheet. Every visitor's page contains it, so that a browser can paint the page without another request.

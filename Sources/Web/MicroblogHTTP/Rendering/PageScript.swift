@@ -10,7 +10,7 @@ package enum PageScript {
         "position", "strip", "live",
         "pictures", "drafts",
         "compose", "elsewhere",
-        "marks", "gallery", "files", "keys", "cluster", "copy", "once", "previews", "posts", "frame",
+        "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",
     ]
 
     /// The modules of the post form. They may import those of the page, too.
@@ -21,17 +21,24 @@ package enum PageScript {
     /// The modules of a conversation. They may import those of the page, too.
     package static let chatModules = ["chat", "outbox"]
 
-    static let bytes = file(of: modules, after: "window.starling={\(shared)};")
+    static let bytes = file(of: modules, after: "window.starling={\(shared)};\(loadingOfFiles)")
     /// Each form on a page names this script, but it must run only once.
     static let composer = file(
         of: composerModules,
         before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;\(scriptedStyle)")
     static let chat = file(of: chatModules, before: "const{\(shared)}=starling;")
+    /// Opens PDFs in an app on the Home Screen.
+    static let files = file(of: ["files"], before: "const{\(shared)}=starling;")
     static let push = file(of: ["push"])
     static let zone = file(of: ["zone"])
     static let passkeys = file(of: ["passkeys"])
     /// The service worker's script.
     static let worker = file(of: ["retries", "remote", "worker"])
+
+    /// A statement that loads `files` only in an installed app, so that browsers need not.
+    private static var loadingOfFiles: String {
+        "if(navigator.standalone||matchMedia(\"(display-mode: standalone)\").matches)import(\"\(Asset.fileScript.url)\");"
+    }
 
     /// A statement that adds the styles of scripted.css to the page. The media rule makes them one rule.
     private static var scriptedStyle: String {
@@ -42,7 +49,9 @@ package enum PageScript {
 
     /// The names that the modules of the post form and of conversations import from those of the page, with commas.
     private static let shared: String = {
-        let imports = (composerModules + chatModules).flatMap { lines(of: $0).prefix { $0.hasPrefix("import ") } }
+        let imports = (composerModules + chatModules + ["files"]).flatMap {
+            lines(of: $0).prefix { $0.hasPrefix("import ") }
+        }
         let names = imports.filter { line in modules.contains { line.hasSuffix("/\($0).js\";") } }
             .flatMap { $0.drop { $0 != "{" }.prefix { $0 != "}" }.split { "{, ".contains($0) } }
         return Set(names).sorted().joined(separator: ",")

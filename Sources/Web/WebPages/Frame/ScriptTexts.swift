@@ -4,10 +4,12 @@ import MicroblogHTTP
 import TupleJSON
 import WebBasics
 
-/// The texts for a script. It asks for them with `say("New posts")`, and finds them on the page.
+/// The texts for scripts. They ask for them with `say("New posts")`, and find them on the page.
 enum ScriptTexts {
-    static func json(of script: Asset = .script, in language: Language) -> String {
-        let calls = String(decoding: script.bytes, as: UTF8.self).pieces(separatedByBytesOf: "say(\"").dropFirst()
+    static func json(of scripts: [Asset], in language: Language) -> String {
+        let calls = scripts.flatMap {
+            String(decoding: $0.bytes, as: UTF8.self).pieces(separatedByBytesOf: "say(\"").dropFirst()
+        }
         let keys = Set(calls.map { String($0.prefix { $0 != "\"" }) })
         let texts = Languages.texts(language.code).filter { keys.contains($0.key) }
         return JSON.object(

@@ -54,7 +54,7 @@ final class Templates: Sendable {
 
     /// A script that only some pages need, with its texts.
     private static func script(_ script: Asset, in language: Language) -> HTML {
-        "<script src=\"\(script.url)\" data-texts=\"\(ScriptTexts.json(of: script, in: language))\" defer></script>"
+        "<script src=\"\(script.url)\" data-texts=\"\(ScriptTexts.json(of: [script], in: language))\" defer></script>"
     }
 
     private static func constant(_ name: String, in language: Language) -> HTML {
@@ -73,7 +73,7 @@ final class Templates: Sendable {
         case "chat style": HTML(text: Asset.chatStyle.url)
         case "settings style": HTML(trusted: PageStyle.settings)
         case "script": HTML(text: Asset.script.url)
-        case "script texts": HTML(text: ScriptTexts.json(in: language))
+        case "script texts": HTML(text: ScriptTexts.json(of: [.script, .fileScript], in: language))
         case "icons": Asset.symbols
         case "icon": HTML(text: Asset.bird.url)
         case "phone icon": HTML(text: Asset.icon.url)

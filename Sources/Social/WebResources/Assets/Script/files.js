@@ -29,7 +29,7 @@ const offerFile = async (link) => {
 
 document.addEventListener("click", (event) => {
   const link = event.target.closest("a.download");
-  if (!link || !(navigator.standalone || matchMedia("(display-mode: standalone)").matches)) return;
+  if (!link) return;
   event.preventDefault();
   offerFile(link);
 });
