@@ -110,10 +110,10 @@ struct MessagePageTests {
             #expect(try await press("\(id)/unread").contains(#"<li class="new">"#))
             for action in ["remove", "leave"] {
                 let removed = try await press("\(id)/\(action)")
-                #expect(removed.contains("/messages/\(id)/restore") && !removed.contains("#post-"), "\(removed)")
+                #expect(removed.contains("/messages/\(id)/restore") && !removed.contains("#unread"), "\(removed)")
                 #expect(removed.contains(#"name="left""#) == (action == "leave"))
                 let left = action == "leave" ? [("left", "yes")] : []
-                #expect(try await press("\(id)/restore", left).contains("#post-\(sent.post)"))
+                #expect(try await press("\(id)/restore", left).contains("/messages/\(id)#unread"))
             }
             // Undo must not end an earlier mute.
             #expect(try await app.ask("POST", "/api/v1/statuses/\(sent.post)/mute").status == 200)
