@@ -106,7 +106,7 @@ struct ClubFrameTests {
     @Test("has lists, likes and topics only in the menu, unlike that of an open site")
     func menu() async throws {
         try await withClub { club in
-            try await club.alice.send("/posts", ["message": "Hello #rowing", "visibility": "public"])
+            try await club.alice.post("Hello #rowing")
             func counts() async throws -> [Int] {
                 let page = try await club.bob.browser.page("/latest")
                 let links = page.root.all("header", "aside").flatMap { $0.all("a") }

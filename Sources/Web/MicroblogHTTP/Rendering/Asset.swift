@@ -55,18 +55,22 @@ package struct Asset: Sendable {
     package static let smallIcon = Asset("starling-192.png", "image/png", Resource.bytes("starling-192.png"))
     /// The picture of this site that apps show before people sign in: 1200 by 630 pixels.
     package static let thumbnail = Asset("thumbnail.png", "image/png", Resource.bytes("thumbnail.png"))
-    /// The stylesheet for members, whose browsers keep it. It also has the rules of the post form, menus, groups and a club's frame.
+    /// The stylesheet for members, whose browsers keep it. It also has the rules of the post form, menus, groups and the agenda.
     package static let styleFile = Asset(
         "starling.css", "text/css; charset=utf-8",
-        Array((style + composerStyle + menuStyle + groupStyle + agendaStyle + clubStyle).utf8))
-    private static let clubStyle = PageStyle.packed(String(decoding: Resource.bytes("club.css"), as: UTF8.self))
+        Array((style + composerStyle + menuStyle + groupStyle + agendaStyle).utf8))
+    /// The frame of a site for members, which open sites need not load.
+    package static let clubStyleFile = Asset(
+        "club.css", "text/css; charset=utf-8",
+        Array(PageStyle.packed(String(decoding: Resource.bytes("club.css"), as: UTF8.self)).utf8))
     private static let agendaStyle = PageStyle.packed(String(decoding: Resource.bytes("agenda.css"), as: UTF8.self))
     private static let groupStyle = PageStyle.packed(String(decoding: Resource.bytes("groups.css"), as: UTF8.self))
     private static let menuIcons = Asset("menu.svg", "image/svg+xml", Resource.bytes("menu.svg"))
     private static let menuStyle = PageStyle.packed(String(decoding: Resource.bytes("menus.css"), as: UTF8.self))
         .replacing("url(menu.svg)", with: "url(\(menuIcons.url))")
     package static let all = [
-        styleFile, script, composerScript, pushScript, passkeyScript, zoneScript, bird, manifest, icon, smallIcon,
+        styleFile, clubStyleFile, script, composerScript, pushScript, passkeyScript, zoneScript, bird, manifest, icon,
+        smallIcon,
         thumbnail,
         menuIcons, chatScript, chatStyle, fileScript,
     ]

@@ -66,6 +66,7 @@ final class Templates: Sendable {
                 "<option value=\"\(other.code)\" lang=\"\(other.code)\"\(other.code == language.code ? " selected" : "")>\(other.name)</option>"
             }.joined()
         case "style": HTML(trusted: Asset.style)
+        case "club style file": HTML(text: Asset.clubStyleFile.url)
         case "style file": HTML(text: Asset.styleFile.url)
         case "composer style": HTML(trusted: Asset.composerStyle)
         case "composer": script(.composerScript, in: language)
