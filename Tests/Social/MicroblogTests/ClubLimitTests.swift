@@ -28,7 +28,7 @@ struct ClubLimitTests {
 
     @Test("hold only for posts that stay on the site, and only after an upgrade", arguments: [12, 13] as [UInt32])
     func conditions(level: UInt32) async throws {
-        try await TestMicroblog.use(level: level) { test in
+        try await TestMicroblog.use(level: level, { $0.featureLevel = { level } }) { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
             let drafts = [
                 try await album(of: 5, by: alice, blog), try poll(options: 10, blog), try poll(showsNames: true, blog),

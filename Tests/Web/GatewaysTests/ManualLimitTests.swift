@@ -56,8 +56,9 @@ struct ManualLimitTests {
         "finished decisions that are kept about one account, each for a year": BlogLimits.decisionsPerAccount,
         "days to appeal a warning or a deletion": BlogLimits.appealDays,
         "minutes that a sign-in allows sensitive actions": Int(BlogLimits.recentSignIn.wholeMinutes),
-        "minutes for a held form, a round through the provider, or a suspended person's link": Int(
-            BlogLimits.detourLifetime.wholeMinutes),
+        "minutes for a held form, a round through the provider, or the link of somebody who is suspended or has left":
+            Int(
+                BlogLimits.detourLifetime.wholeMinutes),
         "minutes that a mailed code signs in": Int(BlogLimits.signInCodeLifetime.wholeMinutes),
         "guesses of that code": BlogLimits.signInCodeGuesses,
         "days to confirm an address by one mail": Int(BlogLimits.confirmationLifetime.wholeMinutes) / 1_440,
