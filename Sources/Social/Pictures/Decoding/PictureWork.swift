@@ -35,7 +35,7 @@ struct PictureWork {
     {
         do { return try run(bytes, format, request, failingOn: .truncated) } catch {
             guard error == .damaged, let container = HEIFContainer(bytes) else { throw error }
-            do { return try run(container.withoutSharedReferences, format, request, failingOn: .truncated) } catch {
+            do { return try run(container.simplified, format, request, failingOn: .truncated) } catch {
                 throw error == .damaged ? .unknownLayout(format) : error
             }
         }

@@ -20,28 +20,42 @@ package struct HEIFContainer {
         self.descriptions = descriptions
     }
 
-    /// The file in which metadata, thumbnails and auxiliary pictures count only if they belong to the main picture alone.
-    ///
-    /// Since iOS 18, they also belong to a photo's HDR version, and libheif before 1.18 then refuses the whole file.
-    /// Such references get a type that readers ignore, so no offset changes.
-    package var withoutSharedReferences: [UInt8] {
+    /// The file without the parts that make libheif before 1.18 refuse the photos of iOS 18. Their boxes get a type
+    /// that readers ignore, so no offset changes.
+    package var simplified: [UInt8] {
         var bytes = file.bytes
-        guard let primary = descriptions.first(where: { $0.type == "pitm" }),
-            let table = descriptions.first(where: { $0.type == "iref" })
-        else { return bytes }
-        let (main, size) = (file.big(primary.content.lowerBound + 4, idSize(in: primary)), idSize(in: table))
-        for reference in Self.boxes(in: table.content.dropFirst(4), of: file) ?? []
-        where ["cdsc", "thmb", "auxl"].contains(reference.type) {
-            // A reference has its source, the number of its targets, and these (ISO 14496-12, 8.11.12).
-            let hasOneTarget = reference.content.count == size + 2 + size
-            if hasOneTarget, file.big(reference.content.upperBound - size, size) == main { continue }
-            bytes.replaceSubrange((reference.start + 4)..<(reference.start + 8), with: "free".utf8)
+        for box in hdrItems + sharedReferences {
+            bytes.replaceSubrange((box.start + 4)..<(box.start + 8), with: "free".utf8)
         }
         return bytes
     }
 
-    /// The bytes of an item's id, which depend on the box's version.
-    private func idSize(in box: Box) -> Int { file.big(box.content.lowerBound, 1) == 0 ? 2 : 4 }
+    /// The entries of a photo's HDR version (ISO 14496-12, 8.11.6).
+    private var hdrItems: [Box] {
+        guard let table = descriptions.first(where: { $0.type == "iinf" }) else { return [] }
+        return (Self.boxes(in: table.content.dropFirst(4 + numberSize(in: table)), of: file) ?? []).filter { entry in
+            // The item's type follows the version, the id and two more bytes. From version 3 on, the id has four bytes.
+            let type = entry.content.dropFirst(file.big(entry.content.lowerBound, 1) == 2 ? 8 : 10)
+            return type.count >= 4 && file.text(type.lowerBound, 4) == "tmap"
+        }
+    }
+
+    /// The references of metadata, thumbnails and auxiliary pictures that do not belong to the main picture alone.
+    private var sharedReferences: [Box] {
+        guard let primary = descriptions.first(where: { $0.type == "pitm" }),
+            let table = descriptions.first(where: { $0.type == "iref" })
+        else { return [] }
+        let (main, size) = (file.big(primary.content.lowerBound + 4, numberSize(in: primary)), numberSize(in: table))
+        return (Self.boxes(in: table.content.dropFirst(4), of: file) ?? []).filter { reference in
+            // A reference has its source, the number of its targets, and these (ISO 14496-12, 8.11.12).
+            let hasOneTarget = reference.content.count == size + 2 + size
+            return ["cdsc", "thmb", "auxl"].contains(reference.type)
+                && !(hasOneTarget && file.big(reference.content.upperBound - size, size) == main)
+        }
+    }
+
+    /// The bytes of an id or a count, which depend on the box's version.
+    private func numberSize(in box: Box) -> Int { file.big(box.content.lowerBound, 1) == 0 ? 2 : 4 }
 
     /// Nil if a box reaches beyond the range. Some phones append a few bytes, which are ignored.
     private static func boxes(in range: Range<Int>, of file: PictureFile.Bytes) -> [Box]? {

@@ -14,9 +14,9 @@ extension FuzzTarget {
         },
         FuzzTarget("heif-container", decoders: ["Pictures.HEIFContainer.init(_:)"], seeds: containerSeeds) {
             bytes, tamper in
-            guard let simple = HEIFContainer([UInt8](bytes))?.withoutSharedReferences else { return .refused }
+            guard let simple = HEIFContainer([UInt8](bytes))?.simplified else { return .refused }
             try require(simple.count == bytes.count, "the offsets in the file have changed")
-            try require(HEIFContainer(tamper(simple))?.withoutSharedReferences == simple, "a second pass changes it")
+            try require(HEIFContainer(tamper(simple))?.simplified == simple, "a second pass changes it")
             return .accepted
         },
     ]
