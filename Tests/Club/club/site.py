@@ -153,9 +153,10 @@ class Site:
         self.people[name].api("POST", f"/api/v1/accounts/{account['id']}/mute")
 
     def read_all(self, name: str, group: str) -> None:
-        """The page *Notifications* lacks the ordinary posts of groups."""
+        """The page *Notifications* lacks messages, and the ordinary posts of groups."""
         self.catch_up()
-        for path in ("/notifications", f"/groups/{self.groups[group]['id']}"):
+        conversations = sorted(set(re.findall(r'href="(/messages/\d[^"#]*)', self.people[name].open("/messages").html)))
+        for path in ("/notifications", f"/groups/{self.groups[group]['id']}", *conversations):
             self.people[name].open(path)
 
     # Groups and posts
