@@ -29,7 +29,9 @@ struct FirstVisitTests {
             #/<link rel="(?:stylesheet|icon|manifest|preload|modulepreload)"[^>]* href="(/[^"]+)"/#,
             #/<script[^>]* src="(/[^"]+)"/#, #/url\("?(/[^")]+)/#, #/(?:register|import)\("(/[^"]+)"/#,
         ]
+        // Only an installed app loads the script for PDFs, and nobody has one before the first visit.
         return patterns.flatMap { pattern in text.matches(of: pattern).map { String($0.1) } }
+            .filter { $0 != Asset.fileScript.url }
     }
 
     /// The compressed sizes of a page and of all files that it needs, by their paths.

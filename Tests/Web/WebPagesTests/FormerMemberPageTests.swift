@@ -31,6 +31,20 @@ struct FormerMemberPageTests {
         }
     }
 
+    @Test("A conversation with them says so, and has no form")
+    func conversation() async throws {
+        try await Club.use { club in
+            let carol = club.carol.browser
+            let fields = [("to", "bob"), ("message", "Hello"), ("token", try await carol.token())]
+            let path = String(
+                try #require(try await carol.send("/posts", fields).headers["location"]).prefix { $0 != "#" })
+            #expect(try await carol.get(path).body.contains("<textarea"))
+            try await markBobAsLeft(club)
+            let page = try await carol.get(path).body
+            #expect(page.contains("@bob has left this site.") && !page.contains("<textarea"))
+        }
+    }
+
     @Test("They download their data and delete their account without a session")
     func deletion() async throws {
         try await Club.use { club in

@@ -34,10 +34,9 @@ package struct Asset: Sendable {
     package static let composerScript = Asset("composer.js", "text/javascript; charset=utf-8", PageScript.composer)
     /// The script and the stylesheet of a conversation.
     package static let chatScript = Asset("chat.js", "text/javascript; charset=utf-8", PageScript.chat)
+    package static let chatStyle = stylesheet("chat.css")
+    /// The script with which an installed app opens a PDF.
     package static let fileScript = Asset("files.js", "text/javascript; charset=utf-8", PageScript.files)
-    package static let chatStyle = Asset(
-        "chat.css", "text/css; charset=utf-8",
-        Array(PageStyle.packed(String(decoding: Resource.bytes("chat.css"), as: UTF8.self)).utf8))
     /// The script of the forms that add or use a passkey.
     package static let passkeyScript = Asset("passkeys.js", "text/javascript; charset=utf-8", PageScript.passkeys)
     /// The script with which the devices page subscribes to notifications.
@@ -55,25 +54,27 @@ package struct Asset: Sendable {
     package static let smallIcon = Asset("starling-192.png", "image/png", Resource.bytes("starling-192.png"))
     /// The picture of this site that apps show before people sign in: 1200 by 630 pixels.
     package static let thumbnail = Asset("thumbnail.png", "image/png", Resource.bytes("thumbnail.png"))
-    /// The stylesheet for members, whose browsers keep it. It also has the rules of the post form, menus, groups and the agenda.
+    /// The stylesheet for members, whose browsers keep it. It also has the rules of the post form, menus and groups.
     package static let styleFile = Asset(
         "starling.css", "text/css; charset=utf-8",
-        Array((style + composerStyle + menuStyle + groupStyle + agendaStyle).utf8))
+        Array((style + composerStyle + menuStyle + groupStyle).utf8))
     /// The frame of a site for members, which open sites need not load.
-    package static let clubStyleFile = Asset(
-        "club.css", "text/css; charset=utf-8",
-        Array(PageStyle.packed(String(decoding: Resource.bytes("club.css"), as: UTF8.self)).utf8))
-    private static let agendaStyle = PageStyle.packed(String(decoding: Resource.bytes("agenda.css"), as: UTF8.self))
+    package static let clubStyleFile = stylesheet("club.css")
+    /// The agenda, and the other pages of events and votes.
+    package static let agendaStyle = stylesheet("agenda.css")
     private static let groupStyle = PageStyle.packed(String(decoding: Resource.bytes("groups.css"), as: UTF8.self))
     private static let menuIcons = Asset("menu.svg", "image/svg+xml", Resource.bytes("menu.svg"))
     private static let menuStyle = PageStyle.packed(String(decoding: Resource.bytes("menus.css"), as: UTF8.self))
         .replacing("url(menu.svg)", with: "url(\(menuIcons.url))")
     package static let all = [
-        styleFile, clubStyleFile, script, composerScript, pushScript, passkeyScript, zoneScript, bird, manifest, icon,
-        smallIcon,
-        thumbnail,
-        menuIcons, chatScript, chatStyle, fileScript,
+        styleFile, clubStyleFile, agendaStyle, chatStyle, script, composerScript, chatScript, fileScript, pushScript,
+        passkeyScript, zoneScript, bird, manifest, icon, smallIcon, thumbnail, menuIcons,
     ]
+
+    private static func stylesheet(_ name: String) -> Asset {
+        let rules = PageStyle.packed(String(decoding: Resource.bytes(name), as: UTF8.self))
+        return Asset(name, "text/css; charset=utf-8", Array(rules.utf8))
+    }
 
     /// The stylesheet. Every visitor's page contains it, so that a browser can paint the page without another request.
     package static let style = PageStyle.packed(
