@@ -69,7 +69,10 @@ def read_above(bob, app, first):
 
 def lose_a_response(page):
     """The server takes the message, but the page does not learn that. It is reloaded, and sends the message again."""
-    page.evaluate("{ const real = fetch; window.fetch = (to, how) => to === '/posts' ? real(to, how).then(() => new Promise(() => {})) : real(to, how) } 0")
+    page.evaluate("""() => {
+        const real = fetch;
+        window.fetch = (to, how) => to === "/posts" ? real(to, how).then(() => new Promise(() => {})) : real(to, how);
+    }""")
     write(page, "Only once")
     write(page, "Behind it")
     sees(page, "Only once")
