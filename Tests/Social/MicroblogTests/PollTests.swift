@@ -216,7 +216,7 @@ struct PollTests {
         var poll = try Poll(options: ["Tea", "Coffee"], lasting: 300, from: Self.now)
         var count = 0
         func look(_ author: AccountName? = "alice") {
-            _ = known.results(of: .poll(poll), in: 7, by: author) {
+            _ = known.results(of: .poll(poll), in: 7, by: author, formerMembers: []) {
                 count += 1
                 return QuestionResults(.poll(poll))
             }

@@ -83,6 +83,8 @@ struct MessagePageTests {
             #expect(try place(try await write("two", to: "@bob", by: alice)).conversation == first.conversation)
             let his = try place(try await write("three", to: "alice", by: bob)).conversation
             #expect(try await alice.get(first.conversation).body.contains(">three</p>"))
+            let home = try await alice.get("/home").body
+            #expect([" one</p>", " two</p>", " three</p>"].map { home.contains($0) } == [true, false, false])
 
             _ = try await bob.send("\(his)/leave", [("token", try await bob.token())])
             #expect(try place(try await write("four", to: "bob", by: alice)).conversation != first.conversation)

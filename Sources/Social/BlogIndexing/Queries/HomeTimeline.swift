@@ -71,8 +71,10 @@ package struct HomeTimeline {
     /// Whether a post or boost by a followed user, or a post in a followed topic, belongs on the person's home timeline.
     func isWanted(_ id: TupleID, atHomeOf person: BlogIndex.Person) -> Bool {
         guard state.timelines.hasOriginal(id), isMeantForHome(id, of: person) else { return false }
-        // The people named in a direct post are notified of it.
-        if state.limited.visibility(of: id) == .direct, state.author(ofPost: id) != person.name { return false }
+        // Messages have a page of their own. The first of a conversation may have been written on Home, so its author finds it there.
+        if state.limited.visibility(of: id) == .direct {
+            guard state.author(ofPost: id) == person.name, state.parent(of: id) == nil else { return false }
+        }
         // A reply to somebody whom the person does not follow is half a conversation.
         if let parent = state.threads.addressee(of: id), let author = state.author(ofPost: id), author != person.name {
             guard parent.author == person.name || parent.author == author || person.follows(parent.author) else {

@@ -11,7 +11,11 @@ package struct VoteCounts {
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
     func isCounted(in question: PostQuestion, of post: TupleID) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: question, of: post), state.audiences.isForAllMembers(post))
-        return { isGiven($0) && (isForAll || state.access(for: .member($0.by)).allows(post)) }
+        // People who have left the site will not come.
+        let absent = if case .event = question { state.accounts.formerMembers } else { Set<AccountName>() }
+        return { vote in
+            isGiven(vote) && !absent.contains(vote.by) && (isForAll || state.access(for: .member(vote.by)).allows(post))
+        }
     }
 
     /// The same test, without the check that the voter may read the post now.
@@ -44,7 +48,8 @@ package struct VoteCounts {
         }
         var results =
             state.audiences.isForAllMembers(post)
-            ? state.polls.cache.results(of: question, in: post, by: author, count) : count()
+            ? state.polls.cache.results(
+                of: question, in: post, by: author, formerMembers: state.accounts.formerMembers, count) : count()
         if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) {
             results.ownChoices = own.choices
         }

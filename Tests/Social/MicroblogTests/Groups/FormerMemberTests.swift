@@ -52,6 +52,22 @@ struct FormerMemberTests {
         }
     }
 
+    @Test("no longer counts as coming to an event that all members may read")
+    func answer() async throws {
+        try await TestRehearsal.use(isOpen: true) { (club) async throws in
+            func coming() async throws -> Int? {
+                let event = try await club.blog.events.event(club.id, for: club.bob.reader)
+                return event.post.results?.votes[EventAnswer.coming.rawValue]
+            }
+            try await club.answer(.coming, as: club.mallory)
+            #expect(try await coming() == 1)
+            try await leave("mallory", club.blog)
+            #expect(try await coming() == 0)
+            try await bringBack("mallory", club.blog)
+            #expect(try await coming() == 1)
+        }
+    }
+
     @Test("does not return to a group that they had left, or from which an owner has removed them since")
     func otherChoices() async throws {
         try await TestChoir.use { (choir) async throws in

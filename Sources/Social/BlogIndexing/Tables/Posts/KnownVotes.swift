@@ -10,6 +10,8 @@ final class KnownVotes: Sendable {
     private struct Entry {
         var questionHash: Int
         var author: AccountName?
+        /// Shares its storage with the table of accounts.
+        var formerMembers: Set<AccountName>
         var votes: [Int]
         var voters: Int
     }
@@ -19,10 +21,12 @@ final class KnownVotes: Sendable {
     private let entries = Mutex<[TupleID: Entry]>([:])
 
     /// - Parameter count: counts all votes, which is slow.
-    func results(of question: PostQuestion, in post: TupleID, by author: AccountName?, _ count: () -> QuestionResults)
-        -> QuestionResults
-    {
-        if let known = entries.withLock({ $0[post] }), known.questionHash == question.hashValue, known.author == author
+    func results(
+        of question: PostQuestion, in post: TupleID, by author: AccountName?, formerMembers: Set<AccountName>,
+        _ count: () -> QuestionResults
+    ) -> QuestionResults {
+        if let known = entries.withLock({ $0[post] }), known.questionHash == question.hashValue, known.author == author,
+            known.formerMembers == formerMembers
         {
             var results = QuestionResults(question)
             (results.votes, results.voters) = (known.votes, known.voters)
@@ -32,7 +36,8 @@ final class KnownVotes: Sendable {
         entries.withLock { entries in
             if entries.count >= Self.limit { entries.removeAll() }
             entries[post] = Entry(
-                questionHash: question.hashValue, author: author, votes: results.votes, voters: results.voters)
+                questionHash: question.hashValue, author: author, formerMembers: formerMembers, votes: results.votes,
+                voters: results.voters)
         }
         return results
     }
