@@ -66,7 +66,8 @@ struct UnreadTests {
             // An answer to the last message is one to the whole conversation.
             let first = try await post("@bob lunch?", #","visibility":"direct""#, by: ada)
             let second = try await post("@bob at noon?", #","in_reply_to_id":"\#(first)""#, by: ada)
-            #expect(try await counts(site, bob) == [3])
+            // Only apps count messages among the notifications.
+            #expect(try await counts(site, bob) == [1, 3])
             try await post("@ada yes", #","in_reply_to_id":"\#(second)""#, by: bob)
             #expect(try await counts(site, bob) == [1])
             let opened = try await post("@bob tea?", #","visibility":"direct""#, by: ada)
