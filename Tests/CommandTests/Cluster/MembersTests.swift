@@ -169,6 +169,8 @@ import Waiting
             // With one dead, another cannot go: two would be left, of which one is heard.
             cluster.kill("c")
             try await Task.sleep(for: .seconds(2))
+            // On a slow machine the election timeout grows, and c may still count as alive. A new leader has never heard it.
+            _ = try await cluster.run(["cluster", "transfer"], at: ["a", "b"]) { $0.code == 0 }
             for force in [[], ["--force"]] {
                 let dead = try await cluster.run(["cluster", "remove", "b"] + force)
                 #expect(dead.code == 1, "\(dead.errors)")
