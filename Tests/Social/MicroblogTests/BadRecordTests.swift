@@ -86,6 +86,8 @@ struct BadRecordTests {
     @Test("Oversized and repeated records add little to the state, and their backup restores")
     func oversizedInBackup() async throws {
         try await TestMicroblog.use { test in
+            // Otherwise a background job changes that space's policy between the two measurements.
+            try await test.microblog.database.openLimited()
             let small = try await state(of: test.microblog).count
             for padding in Array(10_000..<10_020) + [600_000] {
                 try await plant(Self.preferences(of: "bob", padding: padding), in: BlogSpaces.own, test)
