@@ -110,7 +110,7 @@ package struct LinkRequests: BlogService {
         guard let quota = try await queue.steps(toUse: confirmations.quota("explanation", at: mailbox.address), of: "")
         else { return [] }
         let text = Phrase(
-            "This address cannot sign you in, because it is not fully confirmed. Open the site in the browser in which you signed up, and confirm it on the page Home. If you no longer have that browser, an admin can send you a link."
+            "This address cannot sign you in, because it is not fully confirmed. Sign in another way, or use a browser that is still signed in. Then confirm the address on the page Home. If you can do neither, an admin can send you a link."
         )
         let letter = Letter(
             subject: Phrase("Confirm your e-mail address"), paragraphs: [database.withContact([text])], path: "/home")
