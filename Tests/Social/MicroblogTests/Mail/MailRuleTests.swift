@@ -62,6 +62,7 @@ struct MailRuleTests {
             let mails = try await office.mails(after: .minutes(11))
             #expect(mails.map(\.to) == ["mallory"] && !mails[0].body.contains("secret"))
             #expect(mails[0].body.contains("─ Message from @carol\n\n@carol: Content warning: Health\n"))
+            #expect(mails[0].body.ranges(of: "Message from").count == 1)
         }
     }
 
@@ -116,6 +117,18 @@ struct MailRuleTests {
         #expect(
             text.hasPrefix("news 0") && text.contains("chat 150") && !text.contains("chat 51\n")
                 && text.contains("no room: 51"))
+    }
+
+    @Test("The mail of a new event says if it repeats", arguments: [false, true])
+    func weekly(isWeekly: Bool) async throws {
+        try await TestPostOffice.use { office, choir in
+            var draft = Draft(message: "Warm-up", topic: choir.group.topic)
+            let start = EventTime(choir.start, offsetMinutes: 60)
+            draft.details.question = .event(
+                EventPlan(Occasion(start: start, end: nil, zone: "Europe/Berlin", place: "", isWeekly: isWeekly)))
+            _ = try await office.blog.posts.post(draft, as: choir.bob)
+            #expect(try await office.mails(to: "carol").map { $0.body.contains("Every week") } == [isWeekly])
+        }
     }
 
     @Test("A move names the former time, also after a quick correction, and a reminder asks for a missing answer")

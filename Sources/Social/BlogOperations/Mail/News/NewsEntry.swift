@@ -75,7 +75,8 @@ struct NewsEntry {
             let dated = [title, plan?.start.words(say) ?? ""].filter { !$0.isEmpty }.joined(separator: ", ")
             headline = isReminder ? say("Reminder: \(dated)") : dated
             lines = [
-                isReminder ? say("Reminder: \(title)") : title, times, place,
+                isReminder ? say("Reminder: \(title)") : title, times,
+                !isReminder && plan?.occasion.isWeekly == true ? "🔁 " + say("Every week") : nil, place,
                 isReminder && !isAnswered ? say("You have not answered yet.") : nil, rest.isEmpty ? nil : "\n" + rest,
             ]
         }

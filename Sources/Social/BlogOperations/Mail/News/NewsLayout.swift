@@ -41,27 +41,21 @@ struct NewsLayout {
         let rest =
             leftOut == 0
             ? [] : [say("Further posts, for which this mail has no room: \(leftOut)") + "\n" + site + "/home"]
-        return sections.enumerated().flatMap {
-            ($0 == 0 ? [] : [divider(before: $1[0])]) + paragraphs(of: $1, at: site)
-        } + rest
+        return sections.enumerated().flatMap { paragraphs(of: $1, hasHeading: $0 > 0, at: site) } + rest
     }
 
-    private func divider(before entry: NewsEntry) -> String {
-        "───── \(entry.group.isEmpty ? entry.author : entry.group)".trimmed
-    }
-
-    private func paragraphs(of section: [NewsEntry], at site: String) -> [String] {
+    private func paragraphs(of section: [NewsEntry], hasHeading: Bool, at site: String) -> [String] {
         let (first, last) = (section[0], section[section.count - 1])
         // Beside other posts, no text may look like the beginning of somebody else's.
         let indent = count == 1 ? "" : "   "
-        var texts: [String] = []
+        var sources = [first.author, first.group].filter { !$0.isEmpty }
+        var texts = hasHeading ? ["───── \(sources.popLast() ?? "")".trimmed] : []
         for entry in section {
             let text = entry.lines.enumerated().map { $0 == 0 || $1.isEmpty ? $1 : indent + $1 }.joined(separator: "\n")
             if text != texts.last { texts.append(text) }
         }
         if let path = last.answerPath { texts.append(say("Answer without signing in:") + "\n" + site + path) }
-        let source = [first.author, first.group].filter { !$0.isEmpty }.joined(separator: " · ")
         let link = site + (section.count == 1 ? last.path : last.sectionPath ?? last.path)
-        return texts + [source.isEmpty ? link : source + "\n" + link]
+        return texts + [sources.isEmpty ? link : sources.joined(separator: " · ") + "\n" + link]
     }
 }

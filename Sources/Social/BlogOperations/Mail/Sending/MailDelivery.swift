@@ -127,11 +127,3 @@ struct MailDelivery: BlogService {
         }
     }
 }
-
-/// What a queued mail amounts to at the moment when it is sent.
-enum MailDraft {
-    case ready(to: String, WrittenMail)
-    /// It is no longer wanted, allowed or true.
-    case unneeded
-    case givenUp(MailProblem)
-}
