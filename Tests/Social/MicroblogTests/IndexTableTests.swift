@@ -172,9 +172,9 @@ struct LongListShareTests {
         state.postIndexer.add(Post(id: TupleID(20 * hour), user: "ann", topic: "tea", message: "near"))
         boost(20 * hour, by: "bob", at: 21 * hour)
         let all = [21, 20, 17, 4, 3].map { TupleID($0 * hour) }
-        #expect(state.homeTimeline.page(of: "carol", withRepeats: true, StatusPage()).ids == all)
+        #expect(state.homeTimeline.page(of: "carol", withRepeats: true, withChat: true, StatusPage()).ids == all)
         #expect(
-            state.homeTimeline.page(of: "carol", withRepeats: false, StatusPage()).ids
+            state.homeTimeline.page(of: "carol", withRepeats: false, withChat: true, StatusPage()).ids
                 == [20, 17, 3].map { TupleID($0 * hour) })
         #expect(
             state.homeTimeline.contains(TupleID(3 * hour), by: "ann", of: "carol")

@@ -73,8 +73,8 @@ struct LongListTests {
         }
         let expected = told.reversed().filter { state.homeTimeline.contains($0.id, by: $0.by, of: "ann") }.map(\.id)
         var (found, page) = ([TupleID](), StatusPage(limit: 20))
-        while let oldest = state.homeTimeline.page(of: "ann", withRepeats: false, page).oldest {
-            found += state.homeTimeline.page(of: "ann", withRepeats: false, page).ids
+        while let oldest = state.homeTimeline.page(of: "ann", withRepeats: false, withChat: true, page).oldest {
+            found += state.homeTimeline.page(of: "ann", withRepeats: false, withChat: true, page).ids
             page.maxID = oldest
         }
         #expect(found == expected && expected.count > 100)

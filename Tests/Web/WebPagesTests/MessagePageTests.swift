@@ -85,6 +85,8 @@ struct MessagePageTests {
             #expect(try await alice.get(first.conversation).body.contains(">three</p>"))
             let home = try await alice.get("/home").body
             #expect([" one</p>", " two</p>", " three</p>"].map { home.contains($0) } == [true, false, false])
+            let inApps = try await alice.application().ask("GET", "/api/v1/timelines/home").body
+            #expect([" one<", " two<", " three<"].map { inApps.contains($0) } == [true, true, false])
 
             _ = try await bob.send("\(his)/leave", [("token", try await bob.token())])
             #expect(try place(try await write("four", to: "bob", by: alice)).conversation != first.conversation)

@@ -9,12 +9,15 @@ package struct HomeTimeline {
     let state: BlogIndex.State
 
     /// The home timeline: posts and boosts by the user and by followed users, and posts in followed topics and the user's groups.
-    /// - Parameter withRepeats: whether to include boosts of posts that came not long before.
-    package func page(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
+    /// - Parameters:
+    ///   - withRepeats: whether to include boosts of posts that came not long before.
+    ///   - withChat: whether to include the user's replies in conversations.
+    package func page(of name: AccountName, withRepeats: Bool, withChat: Bool, _ page: StatusPage) -> PageIDs {
         let person = state.person(name) ?? BlogIndex.Person(name: name)
         let tests = homeTests(of: name)
         func isShown(_ id: TupleID) -> Bool {
             passes(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
+                && (withChat || !isChat(id))
         }
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
         let followed = person.topics.keys.flatMap(state.hashtags.spellings(of:))
@@ -30,6 +33,11 @@ package struct HomeTimeline {
             lists.append(state.people[followed].boosts)
         }
         return page.merge(lists, where: isShown)
+    }
+
+    /// The first message of a conversation may have been written on Home, so its author expects it there.
+    private func isChat(_ id: TupleID) -> Bool {
+        state.limited.visibility(of: id) == .direct && state.parent(of: id) != nil
     }
 
     /// Looks for the page among the newest posts and boosts of all people. For somebody who follows many of those who post, this is faster than to
@@ -71,10 +79,8 @@ package struct HomeTimeline {
     /// Whether a post or boost by a followed user, or a post in a followed topic, belongs on the person's home timeline.
     func isWanted(_ id: TupleID, atHomeOf person: BlogIndex.Person) -> Bool {
         guard state.timelines.hasOriginal(id), isMeantForHome(id, of: person) else { return false }
-        // Messages have a page of their own. The first of a conversation may have been written on Home, so its author finds it there.
-        if state.limited.visibility(of: id) == .direct {
-            guard state.author(ofPost: id) == person.name, state.parent(of: id) == nil else { return false }
-        }
+        // The people named in a direct post are notified of it.
+        if state.limited.visibility(of: id) == .direct, state.author(ofPost: id) != person.name { return false }
         // A reply to somebody whom the person does not follow is half a conversation.
         if let parent = state.threads.addressee(of: id), let author = state.author(ofPost: id), author != person.name {
             guard parent.author == person.name || parent.author == author || person.follows(parent.author) else {

@@ -130,6 +130,6 @@ package struct ReadingProgress {
 
     private func homeEntries(upTo last: TupleID, limit: Int) -> [TupleID] {
         let page = StatusPage(limit: limit, maxID: last < .max ? last.next : nil)
-        return state.homeTimeline.page(of: name, withRepeats: true, page).ids
+        return state.homeTimeline.page(of: name, withRepeats: true, withChat: true, page).ids
     }
 }

@@ -5,8 +5,11 @@ import TupleSpace
 
 /// The posts that a list shows to a reader.
 package enum PostSelection: Sendable {
+    /// The page Home. It lacks the reader's replies in conversations.
     case home
     /// The same without boosts of posts that came not long before.
+    case newOnHome
+    /// The same as `newOnHome`, but with the reader's replies in conversations.
     case homeInApps
     case everything
     case topic(String)
@@ -26,7 +29,7 @@ package enum PostSelection: Sendable {
     /// The place whose filters apply; nil for the reader's own collections, which are not filtered.
     package var place: PostFilter.Place? {
         switch self {
-        case .home, .homeInApps, .list, .group, .files: .home
+        case .home, .newOnHome, .homeInApps, .list, .group, .files: .home
         case .everything, .topic, .some: .public
         case .by: .account
         case .quotes: .thread
@@ -133,8 +136,11 @@ extension TimelineService {
         of selection: PostSelection, _ page: StatusPage, for reader: Reader?, in state: BlogIndex.State
     ) -> PageIDs? {
         switch selection {
-        case .home: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: true, page)
-        case .homeInApps: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: false, page)
+        case .home: return state.homeTimeline.page(of: reader.name ?? "", withRepeats: true, withChat: false, page)
+        case .newOnHome:
+            return state.homeTimeline.page(of: reader.name ?? "", withRepeats: false, withChat: false, page)
+        case .homeInApps:
+            return state.homeTimeline.page(of: reader.name ?? "", withRepeats: false, withChat: true, page)
         case .everything: return state.timelines.everything(for: reader, page)
         case .topic(let topic): return state.timelines.topic(topic, for: reader, page)
         case .some(let conditions, let topic):

@@ -97,11 +97,11 @@ enum LiveList: Hashable, Sendable {
             preferences.narrowsHome
         {
             let page = StatusPage(limit: StatusPage.limits.upperBound, sinceID: newest)
-            let statuses = try await timelines.statuses(.homeInApps, page, for: reader).statuses
+            let statuses = try await timelines.statuses(.newOnHome, page, for: reader).statuses
             return statuses.count { preferences.showsOnHome($0, to: reader.name) }
         }
         return switch self {
-        case .home: try await timelines.countNewer(than: newest, in: .homeInApps, for: reader)
+        case .home: try await timelines.countNewer(than: newest, in: .newOnHome, for: reader)
         case .people(let list): try await timelines.countNewer(than: newest, in: .list(list), for: reader)
         case .group(let id): try await timelines.countNewer(than: newest, in: .group(id), for: reader)
         case .timeline(let timeline, let tab):

@@ -90,7 +90,9 @@ struct KeptEventTests {
                 try await blog.timelines.statuses(.group(club.group), page, for: bob.reader).statuses.map(\.id) == [
                     club.id
                 ])
-            #expect(blog.index.read { $0.homeTimeline.page(of: "bob", withRepeats: true, page).ids }.isEmpty)
+            #expect(
+                blog.index.read { $0.homeTimeline.page(of: "bob", withRepeats: true, withChat: true, page).ids }.isEmpty
+            )
             try await blog.events.setCancelled(true, club.id, as: bob)
             try await blog.posts.remove(club.id, as: bob)
             #expect(!club.reads(club.id, "carol"))
