@@ -59,7 +59,10 @@ package struct MailedNews: Equatable, Sendable {
         func list(_ value: Value?) -> [Value] { if case .list(let list)? = value { list } else { [] } }
         version = row[.version].unsigned ?? 0
         newest = entries["newest"]?.tupleID ?? .zero
-        for pace in MailPace.bundled { bundled[pace] = entries[pace.rawValue]?.tupleID ?? newest }
+        // Release 0.5.0 has mailed owners' posts with the events. It has at most counted the other posts.
+        for pace in MailPace.bundled {
+            bundled[pace] = entries[pace.rawValue]?.tupleID ?? (pace == .ownersPost ? newest : .zero)
+        }
         reminders = list(entries["reminders"]).compactMap(\.tupleID)
         excess = list(entries["excess"]).compactMap(\.tupleID)
         announced = list(entries["announced"]).compactMap(\.tupleID)

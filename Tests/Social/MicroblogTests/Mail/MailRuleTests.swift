@@ -131,6 +131,21 @@ struct MailRuleTests {
         }
     }
 
+    @Test("After an upgrade from 0.5.0, unread posts are mailed, except the owners' that were mailed before")
+    func upgrade() async throws {
+        try await TestPostOffice.use { office, choir in
+            try await office.post("@mallory the key?", as: choir.carol)
+            try await office.post("A scarf", as: choir.carol)
+            let mailed = try await office.post("Side door", as: choir.bob)
+            let former: [Value] = [
+                .string("mailed news"), .name("mallory"), .unsigned(1), .map(["newest": .id(mailed)]),
+            ]
+            try await office.blog.database.commit(BlogTransaction([.write(former, to: BlogSpaces.credentials)]))
+            let text = try await office.mails(after: .hours(13), to: "mallory").map(\.body).joined()
+            #expect(["the key?", "A scarf", "Side door"].map { text.ranges(of: $0).count } == [1, 1, 0])
+        }
+    }
+
     @Test("A move names the former time, also after a quick correction, and a reminder asks for a missing answer")
     func words() async throws {
         try await TestPostOffice.use { office, choir in
