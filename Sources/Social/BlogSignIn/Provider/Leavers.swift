@@ -56,6 +56,9 @@ package struct Leavers: BlogService {
     }
 
     /// Another server may have removed the tokens again before the pause ended.
+    ///
+    /// If this is inlined, the optimizer of Swift 6.3.1 crashes while it splits the caller's coroutine.
+    @inline(never)
     func finishResuming(_ former: ProviderVisit) async throws {
         try await addTokens(of: former)
         try await database.catchUp(.linearizable)
