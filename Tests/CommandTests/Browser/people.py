@@ -163,7 +163,7 @@ def talk(paula, anna, album):
     anna.get_by_role("link", name="Can I bring my brother?").click()
     anna.locator("#message").fill("Of course!")
     anna.get_by_role("button", name="Send", exact=True).click()
-    expect(paula.get_by_text("Of course!")).to_be_visible()
+    expect(paula.get_by_text("Of course!", exact=True)).to_be_visible()
     album.add(paula, "phone-messages", "Phone: a private conversation")
 
     paula.goto(f"{HERE}/latest")
