@@ -113,6 +113,19 @@ struct MailTests {
         }
     }
 
+    @Test("A link for signing in overtakes an older mail that waits")
+    func linkFirst() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            let bob = try #require(try await site.queue.mailbox(Mailbox.template()))
+            let link = Letter(subject: "Newer", path: "/new-password?code=secret", placeholder: "secret")
+            var steps = try await site.queue.steps(toSend: Letter(subject: "Older"), to: bob)
+            steps += try await site.queue.steps(toSend: link, to: bob)
+            try await site.queue.database.commit(BlogTransaction(steps))
+            #expect(try await site.mails().map { $0.contains("code=") } == [true, false])
+        }
+    }
+
     @Test("Requests for links are limited for each account and each network address")
     func limits() async throws {
         try await MailingSite.use { site in

@@ -86,15 +86,21 @@ struct MailingSite {
         return try await mails()
     }
 
-    /// The code in the newest mail's link.
+    /// The newest mail that has a link with a code. It need not be the last one, because a link for signing in overtakes older mails.
+    private func mailWithLink() async throws -> String {
+        let mails = try await mails()
+        return try #require(mails.last { $0.contains("code=") }, "\(mails)")
+    }
+
+    /// The code in the newest link.
     func code() async throws -> String {
-        let mail = try await mails().last ?? ""
+        let mail = try await mailWithLink()
         return String(try #require(mail.firstMatch(of: #/https://blog\.example/\S+code=([\w-]+)/#)?.1))
     }
 
-    /// The code and the link's path in the newest mail.
+    /// The newest link's path, and the code that came with it.
     func secrets() async throws -> (digits: String, link: String) {
-        let mail = try await mails().last ?? ""
+        let mail = try await mailWithLink()
         let digits = try #require(mail.firstMatch(of: #/(?m)^(\d{8})\r?$/#)?.1, "\(mail)")
         return (String(digits), String(try #require(mail.firstMatch(of: #/https://blog\.example(/\S+code=\S+)/#)?.1)))
     }
