@@ -69,6 +69,24 @@ struct LivePageTests {
         }
     }
 
+    @Test("Home does not count one's own replies in a conversation, because it does not show them")
+    func ownChat() async throws {
+        try await withPeople { alice, bob in
+            func write(_ message: String) async throws {
+                let fields = [("to", "bob"), ("message", message), ("token", try await alice.token())]
+                #expect(try await alice.send("/posts", fields).status == 303)
+            }
+            try await post("the first", by: alice)
+            let home = try await open(alice.client, try await stream(of: "/home", for: alice), as: alice)
+            try await write("Home shows this")
+            try await write("and not this")
+            // The notification shows that the count is from after both messages.
+            try await post("hello @alice", by: bob)
+            let events = try #require(await home.read(until: #""notifications":1,"#))
+            #expect(events.contains(#"{"posts":1,"notifications":1,"#), "\(events)")
+        }
+    }
+
     @Test("a visitor gets no event for a followers-only post")
     func privatePosts() async throws {
         // A heartbeat would repeat the first event.
