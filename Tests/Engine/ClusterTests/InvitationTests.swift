@@ -81,10 +81,17 @@ struct InvitationTests {
                 "b", through: cluster.plan.servers[0].keys.publicKey, by: cluster.plan.operatorKey.keys,
                 until: UInt32(time(nil) + 3_600))
             let own = try CurveKeyPair.generate()
+            func connect(with keys: CurveKeyPair) throws -> StarlingClient {
+                try cluster.client {
+                    $0.keys = keys
+                    // There is no other server. A client that leaves a slow one never learns whether its change was made.
+                    $0.silence = $0.operationTimeout
+                }
+            }
             func ask(
                 _ name: String, _ proof: [UInt8], id: UInt64, _ keys: CurveKeyPair? = nil
             ) async throws -> (ClusterOutcome?, Failure?) {
-                let client = try cluster.client { $0.keys = try? keys ?? CurveKeyPair.generate() }
+                let client = try connect(with: keys ?? CurveKeyPair.generate())
                 let wanted = Member(
                     id: NodeID(id), name: name, peerAddress: "127.0.0.1:\(id)", clientAddress: "127.0.0.1:2",
                     httpAddress: "127.0.0.1:3", role: .voter, publicKey: [])
@@ -114,7 +121,7 @@ struct InvitationTests {
             #expect(try await ask("b", invitation.proof, id: 6).1?.message.contains("called b already") == true)
 
             func remove(_ id: UInt64, with keys: CurveKeyPair) async throws {
-                let client = try cluster.client { $0.keys = keys }
+                let client = try connect(with: keys)
                 _ = try await client.cluster(.change([.remove(NodeID(id))]))
                 await client.close()
                 try await eventually("it is removed") { cluster[0].status.cluster.members.count == 1 }
