@@ -45,7 +45,9 @@ struct PDFTests {
         }
     }
 
-    @Test("is found by each word of its name", arguments: ["Minutes März 2026.pdf", "minutes_März-2026.v2.PDF"])
+    @Test(
+        "is found by each word of its name",
+        arguments: ["Minutes März 2026.pdf", "minutes_März-2026.v2.PDF", "MinutesMärz2026.pdf"])
     func search(name: String) async throws {
         try await Club.use { club in
             try await club.alice.post("Our meeting has no file")

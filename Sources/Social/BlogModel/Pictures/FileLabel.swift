@@ -27,6 +27,18 @@ package struct FileLabel: Hashable, Sendable {
         self.byteCount = max(0, byteCount)
     }
 
+    /// The name, and the same with spaces if its words run together, as in `BudgetPlan2026.pdf`.
+    package var searchedNames: [String] {
+        var (spaced, last) = ("", Character(" "))
+        for next in name {
+            let beginsWord =
+                last.isLowercase && next.isUppercase || last.isLetter && next.isNumber || last.isNumber && next.isLetter
+            spaced += beginsWord ? " \(next)" : String(next)
+            last = next
+        }
+        return spaced == name ? [name] : [name, spaced]
+    }
+
     /// The address of a PDF. It has no key, because each request is checked.
     package static func path(of file: TupleID) -> String { "/files/\(file)" }
 

@@ -74,7 +74,7 @@ extension PostDetails {
     fileprivate func searchWords(beside message: String) -> String {
         let texts: [String] =
             [warning, wordsDividedByMarkup(in: message)] + attachments.map(\.description)
-            + attachments.compactMap { $0.label?.name }
+            + attachments.flatMap { $0.label?.searchedNames ?? [] }
             + (remote?.listedHashtags ?? []).map { "#\($0)" }
         return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
     }
