@@ -93,6 +93,20 @@ struct ClubLimitTests {
         }
     }
 
+    @Test("an author votes only in a poll with names, and once")
+    func ownVote() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
+            let secret = try await blog.posts.post(try poll(blog), as: alice)
+            await expectProblem(.invalid) { _ = try await blog.posts.vote([1], in: secret, as: alice) }
+            let named = try await blog.posts.post(try poll(showsNames: true, blog), as: alice)
+            let voted = try await blog.posts.vote([1], in: named, as: alice)
+            #expect(voted.original.post.results?.votes == [0, 1])
+            #expect(blog.posts.voters(in: voted, for: alice)?.map { $0.map(\.name) } == [[], ["alice"]])
+            await expectProblem(.invalid) { _ = try await blog.posts.vote([0], in: named, as: alice) }
+        }
+    }
+
     @Test("a scheduled poll keeps its options and names")
     func scheduled() async throws {
         try await TestMicroblog.use { test in

@@ -60,8 +60,8 @@ extension PostService {
     ) -> Phrase? {
         let question = results.question
         if results.isOver(at: clock.now) { return Phrase("This poll is over.") }
-        if author.name == user.name { return Phrase("You can’t vote in your own poll.") }
         if !results.ownChoices.isEmpty { return Self.hasVoted }
+        if author.name == user.name, !results.isOpenToReader { return Phrase("You can’t vote in your own poll.") }
         guard question.allows(choices) else {
             let last = question.options.count - 1
             return question.isMultiple

@@ -23,7 +23,7 @@ package struct VoteCounts {
         let (author, digest) = (state.author(ofPost: post), question.digest)
         let (after, end, mayAuthorVote) =
             switch question {
-            case .poll(let poll): (TupleID.zero, poll.end, false)
+            case .poll(let poll): (TupleID.zero, poll.end, poll.takesAuthorsVote)
             case .event(let plan):
                 (
                     plan.askedAfter ?? .zero, plan.endOfAnswers + Self.lateAnswers,
@@ -53,7 +53,8 @@ package struct VoteCounts {
         if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) {
             results.ownChoices = own.choices
         }
-        results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
+        let mayAuthorVote = if case .poll(let poll) = question { poll.takesAuthorsVote } else { false }
+        results.isOpenToReader = reader != nil && (reader != author || mayAuthorVote) && results.ownChoices.isEmpty
         if case .event = question, let reader, !reader.isRemote {
             results.isOpenToReader = state.events.readsTopic(reader, of: post)
         }

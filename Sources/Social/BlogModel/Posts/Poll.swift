@@ -21,6 +21,8 @@ package struct Poll: Hashable, Sendable {
     package var hidesTotals: Bool
     /// Whether the post's readers see who chose each option.
     package var showsNames = false
+    /// Mastodon lets no author vote. But a poll with names stays on the site, and often finds a date that must suit its author, too.
+    package var takesAuthorsVote: Bool { showsNames }
     package var end: WallTime
 
     /// Creates a new poll.

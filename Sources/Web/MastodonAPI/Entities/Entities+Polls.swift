@@ -31,9 +31,10 @@ extension Entities {
                 }), "emojis": self.emoji(emoji),
         ]
         guard let reader else { return common }
-        // Apps show a form to users who have not voted. Authors cannot vote in a poll, so they count as if they had.
+        // Apps show a form to users who have not voted. An author who cannot vote counts as one who has.
         return common.adding([
-            "voted": .bool(!results.ownChoices.isEmpty || reader.name == author.name && details.poll != nil),
+            "voted": .bool(
+                !results.ownChoices.isEmpty || reader.name == author.name && details.poll?.takesAuthorsVote == false),
             "own_votes": .array(results.ownChoices.map { .count($0) }),
         ])
     }
