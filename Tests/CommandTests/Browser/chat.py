@@ -3,6 +3,7 @@
 import os
 import signal
 import sys
+from pathlib import Path
 
 from playwright.sync_api import expect, sync_playwright
 
@@ -12,6 +13,7 @@ SECRET, HERE = sys.argv[1:3]
 SERVERS = {name: (address, int(process)) for name, address, process in (one.split(",") for one in sys.argv[3:])}
 NAMES = ["alice", "bob", "cleo", "dan", "eve", "finn"]
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
+PHOTO = Path(__file__).parents[3] / "Sources/Social/WebResources/Sample/bread.jpg"
 MESSAGES = ".posts .message"
 IS_ABOVE_FORM = """message => {
     const [box, form] = [message, document.querySelector(".chat-foot")].map((one) => one.getBoundingClientRect());
@@ -67,6 +69,13 @@ def read_above(bob, app, first):
     expect(bob.locator("#mail .badge")).to_be_hidden()
 
 
+def hear_of_a_picture(bob, app, first):
+    file = ("photo.jpg", PHOTO.read_bytes(), "image/jpeg")
+    picture = app.post(f"{HERE}/api/v1/media", files={"file": file}, timeout=60).json()["id"]
+    post(app, HERE, EVERYBODY, in_reply_to_id=first, visibility="direct", media_ids=[picture])
+    expect(bob.get_by_role("log")).to_contain_text("alice: A picture")
+
+
 def lose_a_response(page):
     """The server takes the message, but the page does not learn that. It is reloaded, and sends the message again."""
     page.evaluate("""() => {
@@ -87,6 +96,7 @@ def lose_a_response(page):
 def be_refused(page):
     write(page, "Ask @nobody_here")
     expect(page.locator(".sending")).to_contain_text("nobody_here")
+    expect(page.locator(".sending")).not_to_contain_text("There is a problem")
     expect(page.locator("#message")).to_have_value("Ask @nobody_here")
     expect(page.locator(".outbox li")).to_have_count(0)
 
@@ -138,6 +148,7 @@ with sync_playwright() as playwright:
         sees(page, "Shall we talk here?")
     expect(pages[1].locator("#mail .badge")).to_be_hidden()
     read_above(pages[1], app, first)
+    hear_of_a_picture(pages[1], app, first)
     lose_a_response(pages[2])
     be_refused(alice)
     talk_while_the_leader_dies(pages)

@@ -136,6 +136,24 @@ struct PushTests {
         }
     }
 
+    @Test("a message without words is pushed with the number of its pictures")
+    func picture() async throws {
+        let (receiver, device) = (try await Receiver.start(), PushDevice())
+        try await withPhones(receiver) { alice, bob in
+            _ = try await subscribe(alice, device)
+            let head = "--xyz\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a.gif\"\r\n\r\n"
+            let upload = try await bob.ask(
+                "POST", "/api/v2/media", "\(head)\(smallGIF())\r\n--xyz--\r\n",
+                type: "multipart/form-data; boundary=xyz")
+            let id = try #require(upload.body.firstMatch(of: #/^\{"id":"(\d+)"/#)?.1)
+            let message = #"{"status":"@alice","visibility":"direct","media_ids":["\#(id)"]}"#
+            #expect(try await bob.ask("POST", "/api/v1/statuses", message).status == 200)
+            try await eventually("it is pushed") { !receiver.requests.isEmpty }
+            let text = try device.read(try #require(receiver.requests.first))
+            #expect(text.hasSuffix(#""title":"bob","body":"A picture"}"#), "\(text)")
+        }
+    }
+
     @Test("a notification is in the language of the app that asked for it")
     func language() async throws {
         let (receiver, device) = (try await Receiver.start(), PushDevice())

@@ -20,12 +20,7 @@ struct PushText {
         let icon = entities.avatar(of: notice.account)
         let name = notice.account.withHandle(Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40))
         let post = notice.status?.withoutRecipients.original.post
-        let words = post.map {
-            Self.summary(ofEventIn: $0, language)
-                ?? $0.details.namingPDFs(
-                    after: $0.details.body(of: $0.quote == nil ? $0.details.message($0.shownText) : $0.shownText)
-                        .visibleText)
-        }
+        let words = post.map { Self.summary(ofEventIn: $0, language) ?? Self.words(of: $0, language) }
         let accountNotice = entities.sources.notifications.accountNotice(notice.notification)
         let siteMessage = entities.sources.decisions.decision(of: notice.notification)?.phrase ?? accountNotice?.phrase
         let text =
@@ -50,6 +45,13 @@ struct PushText {
     }
 
     var bytes: [UInt8] { json.bytes }
+
+    private static func words(of post: PostContent, _ say: Language) -> String {
+        let details = post.details
+        let text = details.body(of: post.quote == nil ? details.message(post.shownText) : post.shownText).visibleText
+        let words = details.namingPDFs(after: text)
+        return words.isEmpty ? post.nameOfAttachments(say) ?? "" : words
+    }
 
     /// A long text must not push out an event's time, or its cancellation.
     private static func summary(ofEventIn post: PostContent, _ say: Language) -> String? {

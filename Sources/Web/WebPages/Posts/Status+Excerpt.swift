@@ -1,6 +1,7 @@
 import Federation
 import Localization
 import Microblog
+import MicroblogHTTP
 
 extension Status {
     /// Describes the post in a line of text, without anything that a content warning or one of the reader's filters hides.
@@ -18,12 +19,6 @@ extension PostContent {
         if text.isEmpty, attachments.isEmpty, let quoted = quote?.status?.original.post {
             return "“\(quoted.excerpt(say))”"
         }
-        guard text.isEmpty, let kind = attachments.first?.kind else { return text }
-        if let label = attachments.first?.image.label { return label.name }
-        return switch kind.traits.presentation {
-        case .videoPlayer: say("Video")
-        case .audioPlayer: say("Audio")
-        case .picture, .link: say("\(attachments.count) pictures")
-        }
+        return text.isEmpty ? nameOfAttachments(say) ?? "" : text
     }
 }

@@ -75,8 +75,10 @@ export const following = (change) => {
 };
 
 const announce = (post) => {
-  const words = post.ariaLabel || all("h2, .content", post).slice(0, 2).map((part) => part.innerText).join(": ");
-  announcer.append(make("p", {}, words));
+  const [name, text] = all("h2, .content", post).map((part) => part.innerText.trim());
+  const pictures = all("a.picture", post).length;
+  const parts = [text, pictures && say("{1} pictures", pictures)].filter(Boolean);
+  announcer.append(make("p", {}, post.ariaLabel || [name, parts.join(" – ")].join(": ")));
   if (announcer.children.length > 50) announcer.firstChild.remove();
 };
 

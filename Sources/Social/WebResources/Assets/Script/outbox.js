@@ -68,7 +68,9 @@ const takeRefusal = (page) => {
   for (const name of ["token", "answers"]) {
     if (next?.elements[name]) chatForm().elements[name].value = next.elements[name].value;
   }
-  giveBack(all("#problems :is(strong, li)", page).map((line) => line.textContent).join(" – ") || problem(page) || page.body.textContent);
+  // A title that ends with a colon only counts the problems.
+  const lines = all("#problems :is(strong, li)", page).map((line) => line.textContent).filter((text) => !/[:：]$/.test(text));
+  giveBack(lines.join(" – ") || problem(page) || page.body.textContent);
 };
 
 // Returns the response and its page, or nothing if no server has answered to the end.
