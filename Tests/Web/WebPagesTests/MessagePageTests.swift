@@ -94,6 +94,19 @@ struct MessagePageTests {
         }
     }
 
+    @Test("can name a group, because that adds no reader")
+    func namingGroup() async throws {
+        try await Club.use { club in
+            _ = try await club.alice.found("Choir", with: "bob")
+            let (alice, text) = (club.alice.browser, "I asked in !choir already")
+            let path = try place(try await write("hello", to: "bob", by: alice)).conversation
+            let sent = try await alice.submit(try await alice.page(path).form(to: "/posts"), ["message": text])
+            #expect(try place(sent).conversation == path)
+            let his = try place(try await club.bob.browser.get("/messages/post/\(place(sent).post)")).conversation
+            #expect(try await club.bob.browser.page(his).posts.last?.text.contains("I asked in") == true)
+        }
+    }
+
     @Test("are read and unread on the page as in apps, and go from the list")
     func marks() async throws {
         try await withPeople { alice, bob, _ in

@@ -47,7 +47,9 @@ struct ConversationPages: PageArea {
         var view = ConversationView(
             frame: await frames.frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
             id: String(id), names: names,
-            people: people.map { .init(name: $0.distinctName, url: PagePath.person($0.name) ?? "/") })
+            people: people.map {
+                .init(name: $0.distinctName, url: PagePath.person($0.name) ?? "/", isLast: $0.name == people.last?.name)
+            })
         view.messages = messages(of: found, back: path, viewer)
         view.earlierURL = found.hasEarlier ? found.posts.first.map { "\(path)?before=\($0.id)" } : nil
         guard before == nil else {

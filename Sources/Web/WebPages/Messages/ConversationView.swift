@@ -5,6 +5,7 @@ struct ConversationView: FramedView {
     struct Person: Encodable, Sendable {
         var name: String
         var url: String
+        var isLast: Bool
     }
 
     struct Message: Encodable, Sendable {

@@ -10,6 +10,9 @@ struct ShownReaders: Sendable {
     /// Stands for "people whom you mention".
     private static let anybody: Substring = "@"
 
+    /// A message that names a group stays on the site, but the same people read it.
+    private static let limitsOfMessages: [Substring?] = ["direct", "members-direct"]
+
     private(set) var text = ""
 
     init(_ text: String = "") { self.text = text }
@@ -27,8 +30,10 @@ struct ShownReaders: Sendable {
         let lines = text.split(separator: " ").map { $0.split(separator: ",") }.filter { $0.first == option[...] }
         let people = Set(readers.handles.map(Self.word)).subtracting(recipients.map(Self.word))
         return lines.prefix(isFirst ? 1 : EnteredPost.threadLength).contains { line in
-            line.dropFirst().first == Self.limits(readers.audience)
-                && (line.last == Self.anybody || people.isSubset(of: line.dropFirst(2)))
+            let (shown, limits) = (line.dropFirst().first, Self.limits(readers.audience))
+            guard line.last != Self.anybody else { return shown == limits }
+            let isMessage = [shown, limits].allSatisfy(Self.limitsOfMessages.contains)
+            return (shown == limits || isMessage) && people.isSubset(of: line.dropFirst(2))
         }
     }
 
