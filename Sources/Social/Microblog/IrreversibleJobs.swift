@@ -25,7 +25,8 @@ struct IrreversibleJobs: BlogService {
             publishScheduledPosts, deleteOldPosts, finishPostDeletions, finishAccountDeletions, endDecisions,
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
             resizeProfilePictures, giveUpConversions, continueImports, correctEvents, passGroupsOn,
-            tellOfHiddenEvents, repeatEvents, releaseHeldNews, settleDeletedGroups, settleDepartures,
+            tellOfHiddenEvents, tellOfStalledSeries, repeatEvents, releaseHeldNews, settleDeletedGroups,
+            settleDepartures,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -52,6 +53,13 @@ struct IrreversibleJobs: BlogService {
         let events = HiddenEvents(posts: blog.posts)
         await runner.run("tell of hidden events", every: .seconds(5), if: { events.search() }) {
             try await events.tell($0)
+        }
+    }
+
+    private func tellOfStalledSeries() async {
+        let series = StalledSeries(posts: blog.posts)
+        await runner.run("tell of weekly events that cannot go on", every: .seconds(5), if: { series.search() }) {
+            try await series.tell($0)
         }
     }
 

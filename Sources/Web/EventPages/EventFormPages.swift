@@ -130,9 +130,12 @@ struct EventFormPages: PageArea {
                 .init(
                     url: PagePath.event($0.id) + "/cancel", isCancelled: $0.plan.isCancelled,
                     isOpen: $0.plan.isCancelled || !reason.isEmpty, typedReason: reason,
-                    datesURL: isSeries ? PagePath.event($0.id) + "/dates" : nil)
+                    datesURL: $0.plan.repeats ? PagePath.event($0.id) + "/dates" : nil)
             })
-        if mayRepeat { view.weekly = .init(isOn: entered.isWeekly, isSeries: isSeries) }
+        if mayRepeat {
+            let repeats = event?.plan.repeats == true
+            view.weekly = .init(isOn: entered.isWeekly, repeats: repeats, isStalled: isSeries && !repeats)
+        }
         return .page(
             view, template: "eventform", status: problem?.status ?? (view.hasProblems ? .unprocessableContent : .ok))
     }

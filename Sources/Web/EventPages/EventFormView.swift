@@ -21,7 +21,9 @@ struct EventFormView: FramedView {
     struct Weekly: Encodable, Sendable {
         var isOn: Bool
         /// Whether the stored event repeats.
-        var isSeries: Bool
+        var repeats: Bool
+        /// See `EventPlan.isStalled`.
+        var isStalled: Bool
     }
 
     /// The fields in the three parts of the form.

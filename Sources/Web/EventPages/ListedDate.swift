@@ -50,7 +50,7 @@ struct ListedDate {
         if isOpen, let coming = event.post.results?.votes[EventAnswer.coming.rawValue] {
             links.append("<a href=\"\(path)#answers\">\(say("\(coming) coming"))</a>")
         }
-        if event.plan.occasion.isWeekly, let name = viewer.user?.name, event.isOrganized(by: name) {
+        if event.plan.repeats, let name = viewer.user?.name, event.isOrganized(by: name) {
             links.append("<a href=\"\(path)/dates\">\(say("Cancel dates"))</a>")
         }
         let form: HTML = isOpen ? AnswerForm(event, back: page, viewer).html : ""

@@ -24,12 +24,13 @@ struct EventAnnouncer: BlogService {
         let (former, pause) = try await present(of: event.id)
         guard var news = news(of: change, in: event, by: user), let plan = event.details.event else { return nil }
         let earlier = former?.details.news
-        news.dates = DateChanges(from: before ?? plan, to: plan).including(earlier?.dates ?? DateChanges(), of: plan)
+        let isQuick = pause.map { $0.holdsChange || !$0.isOver(at: clock.now) } == true
+        news.dates = DateChanges(from: before ?? plan, to: plan)
+            .including(earlier?.dates ?? DateChanges(), areKnown: !isQuick, of: plan)
         if change == .laterDates {
             (news.repeated, news.former) = (earlier?.ownChange, earlier?.former)
         } else if change != .cancelled {
             // After quick changes, people know only the first time.
-            let isQuick = pause.map { $0.holdsChange || !$0.isOver(at: clock.now) } == true
             let known = [isQuick ? earlier?.former : nil, before?.occasion]
             news.former = known.compactMap { $0 }.first { !$0.hasTimeAndPlace(of: plan.occasion) }
         }

@@ -4,11 +4,11 @@ import BlogStore
 import TupleSpace
 
 /// The notice that a weekly event no longer repeats, for its author and the owners of its group.
-struct SeriesEnd: BlogService {
+package struct SeriesEnd: BlogService {
     /// So many notices fit into one transaction.
     private static let mostPeople = 100
 
-    let database: BlogDatabase
+    package let database: BlogDatabase
     private let author: AccountName
     private let names: [AccountName]
     /// It follows from the author and the time, so that an app's re-draft withdraws the notice of its deletion.
@@ -16,7 +16,7 @@ struct SeriesEnd: BlogService {
     private let detail: String
 
     /// Nil unless the index has the post as the newest date of a series.
-    init?(of id: TupleID, _ database: BlogDatabase) {
+    package init?(of id: TupleID, _ database: BlogDatabase) {
         guard let plan = database.index.read({ $0.details(of: id)?.event }), plan.occasion.isWeekly,
             let author = database.index.read({ state in state.author(ofPost: id).map { state.author($0) } })
         else { return nil }
@@ -33,12 +33,22 @@ struct SeriesEnd: BlogService {
     func tell(except actor: AccountName? = nil) async { await commit(steps(except: actor)) }
 
     /// The series goes on after all.
-    func withdraw() async { await commit(names.map { AccountEvent.seriesEnded.withdrawal(from: $0, key: key) }) }
+    func withdraw() async { await commit(withdrawals) }
+
+    /// Gives or withdraws the notice, for a job that tries again after an error.
+    package func setTold(_ isTold: Bool) async throws { try await store(isTold ? steps() : withdrawals) }
+
+    private var withdrawals: [Transaction.Step] {
+        names.map { AccountEvent.seriesEnded.withdrawal(from: $0, key: key) }
+    }
 
     private func commit(_ steps: [Transaction.Step]) async {
-        await log.attempt(to: "notify the organizers of a weekly event") {
-            try await database.commitUnlessChanged(
-                BlogTransaction(steps, federating: .nothing).charged(to: author).essential)
-        }
+        await log.attempt(to: "notify the organizers of a weekly event") { try await store(steps) }
+    }
+
+    private func store(_ steps: [Transaction.Step]) async throws {
+        guard !steps.isEmpty else { return }
+        try await database.commitUnlessChanged(
+            BlogTransaction(steps, federating: .nothing).charged(to: author).essential)
     }
 }

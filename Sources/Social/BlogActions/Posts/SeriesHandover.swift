@@ -62,7 +62,7 @@ package struct SeriesHandover: BlogService {
     private func end(because reason: Phrase) async throws {
         guard let notices = SeriesEnd(of: former.id, database)?.steps() else { return }
         let transaction = BlogTransaction(
-            if: isUnchanged, [release(hasNextDate: false)] + notices, federating: .nothing)
+            if: isUnchanged, [release(hasNextDate: false)] + (plan.isStalled ? [] : notices), federating: .nothing)
         guard try await database.submit(transaction.charged(to: former.user).essential) != nil else { return }
         try await database.catchUp(.linearizable)
         guard index.read({ $0.events.organizers(of: former.id).contains(former.user) }) else { return }

@@ -5,6 +5,8 @@ import TupleSpace
 package struct DateChanges: Hashable, Sendable {
     package private(set) var cancelled = DaysOff()
     private var reinstated: Set<UInt64> = []
+    /// The days whose change an earlier post has told of.
+    private var repeated: Set<UInt64> = []
 
     package init() {}
 
@@ -17,32 +19,38 @@ package struct DateChanges: Hashable, Sendable {
     }
 
     package var isEmpty: Bool { lastDay == nil }
-    var lastDay: UInt64? { reinstated.union(cancelled.reasons.keys).max() }
-    var hasOnlyCancellations: Bool { reinstated.isEmpty }
+    var lastDay: UInt64? { days.max() }
+    var hasOnlyCancellations: Bool { reinstated.isSubset(of: repeated) }
+    private var days: Set<UInt64> { reinstated.union(cancelled.reasons.keys) }
 
     /// These changes, and the earlier ones that still hold for the plan.
-    package func including(_ earlier: DateChanges, of plan: EventPlan) -> DateChanges {
+    /// - Parameter areKnown: whether people have heard of all the earlier ones.
+    package func including(_ earlier: DateChanges, areKnown: Bool, of plan: EventPlan) -> DateChanges {
         var all = DateChanges()
-        let days = [self, earlier].flatMap { $0.cancelled.days + $0.reinstated }
-        for day in days where plan.laterDays.contains(day) {
+        all.repeated = (areKnown ? earlier.days : earlier.repeated).subtracting(days).intersection(plan.laterDays)
+        for day in days.union(earlier.days) where plan.laterDays.contains(day) {
             all.cancelled.reasons[day] = plan.daysOff.reasons[day]
             if plan.daysOff.reasons[day] == nil { all.reinstated.insert(day) }
         }
         return all
     }
 
+    func newLines(_ say: Language) -> [String] { lines(of: days.subtracting(repeated), say) }
+    func repeatedLines(_ say: Language) -> [String] { lines(of: repeated, say) }
+
     /// One line for each reason, such as `Cancelled: Feb 9, 2027 · Feb 16, 2027 (Holidays)`.
-    package func lines(_ say: Language) -> [String] {
+    private func lines(of days: Set<UInt64>, _ say: Language) -> [String] {
+        let (off, on) = (cancelled.days.filter(days.contains), reinstated.intersection(days))
         func text(_ days: [UInt64]) -> String {
             days.map { say.date(WallTime(dayNumber: $0)) }.joined(separator: " · ")
         }
         var (lines, seen) = ([String](), Set<String>())
-        for reason in cancelled.days.compactMap({ cancelled.reasons[$0] }) where seen.insert(reason).inserted {
-            let dates = text(cancelled.days.filter { cancelled.reasons[$0] == reason })
+        for reason in off.compactMap({ cancelled.reasons[$0] }) where seen.insert(reason).inserted {
+            let dates = text(off.filter { cancelled.reasons[$0] == reason })
             let subject = reason.isEmpty ? dates : "\(dates) (\(reason))"
             lines.append(say("Cancelled: \(subject)"))
         }
-        return lines + (reinstated.isEmpty ? [] : [say("No longer cancelled: \(text(reinstated.sorted()))")])
+        return lines + (on.isEmpty ? [] : [say("No longer cancelled: \(text(on.sorted()))")])
     }
 
     // MARK: - As it is kept
@@ -50,7 +58,13 @@ package struct DateChanges: Hashable, Sendable {
     init(_ entries: [Value.MapEntry]) {
         cancelled = DaysOff(stored: entries["off"])
         if case .list(let days)? = entries["on"] { reinstated = Set(days.compactMap(DaysOff.day)) }
+        if case .list(let days)? = entries["repeated"] { repeated = Set(days.compactMap(DaysOff.day)) }
     }
 
-    var value: Value { .map(["off": cancelled.value, "on": .list(reinstated.sorted().map { .unsigned($0) })]) }
+    var value: Value {
+        func list(_ days: Set<UInt64>) -> Value { .list(days.sorted().map { .unsigned($0) }) }
+        return .map([
+            "off": cancelled.value, "on": list(reinstated), "repeated": repeated.isEmpty ? nil : list(repeated),
+        ])
+    }
 }

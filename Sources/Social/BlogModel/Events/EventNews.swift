@@ -66,10 +66,18 @@ package struct EventNews: Hashable, Sendable {
         }
     }
 
+    /// The new change comes first, because a push shows only the beginning.
     package func text(_ say: Language) -> String {
-        let dates = dates.lines(say)
-        let parts = change == .laterDates ? [[headline(say)] + dates, ownLines(say)] : [ownLines(say), dates]
-        return parts.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n")
+        let first = change == .laterDates ? [headline(say)] + dates.newLines(say) : ownLines(say)
+        return ([first.joined(separator: "\n")] + furtherParagraphs(say)).joined(separator: "\n\n")
+    }
+
+    /// The paragraphs after that of the `change` itself.
+    package func furtherParagraphs(_ say: Language) -> [String] {
+        let new = change == .laterDates ? [] : dates.newLines(say)
+        let known = dates.repeatedLines(say) + (change == .laterDates ? ownLines(say) : [])
+        return [new, known.isEmpty ? [] : [say("Announced earlier:")] + known].filter { !$0.isEmpty }
+            .map { $0.joined(separator: "\n") }
     }
 
     private func ownLines(_ say: Language) -> [String] {

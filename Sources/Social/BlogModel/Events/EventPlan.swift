@@ -59,6 +59,8 @@ package struct EventPlan: Hashable, Sendable {
     package var wasByOwner = false
     /// Whether people were told that the event is hidden, with its author or its group.
     package var isHidden = false
+    /// Whether the organizers were told that the author of this weekly event cannot post its next date.
+    package var isStalled = false
     /// After a correction, one time for each of `reminderLeads`.
     private var reminders: [WallTime]?
 
@@ -105,6 +107,9 @@ package struct EventPlan: Hashable, Sendable {
     }
 
     // MARK: - Other weeks
+
+    /// Whether people can expect later weeks.
+    package var repeats: Bool { occasion.isWeekly && !isStalled }
 
     /// The time and place that other weeks follow.
     package var pattern: Occasion { usual ?? occasion }
@@ -203,6 +208,7 @@ package struct EventPlan: Hashable, Sendable {
             slot = Slot(origin: origin, day: day)
         }
         isLastOfOrigin = entries["last"] == .bool(true)
+        isStalled = entries["stalled"] == .bool(true)
         if let time = entries["chased"]?.time, time < Poll.endLimit, let sender = entries["chaser"]?.name {
             chase = Chase(at: time, by: sender)
         }
@@ -229,7 +235,7 @@ package struct EventPlan: Hashable, Sendable {
         let term = Value.map([
             "reason": reason.isEmpty ? nil : .string(reason), "off": daysOff.value,
             "origin": slot.map { .id($0.origin) }, "day": slot.map { .unsigned($0.day) },
-            "last": isLastOfOrigin ? .bool(true) : nil,
+            "last": isLastOfOrigin ? .bool(true) : nil, "stalled": isStalled ? .bool(true) : nil,
             "chased": chase.map { .time($0.time) }, "chaser": chase.map { .name($0.sender) },
         ])
         let entries = [occasion.value, history, term].flatMap { $0.entries ?? [] }

@@ -49,7 +49,7 @@ struct EventCard: Sendable {
         let page = PagePath.event(post)
         var actions = [(path: "\(page)/calendar.ics", label: say("Add to calendar"))]
         if mayChange { actions.append(("\(page)/edit", say("Change or cancel"))) }
-        if mayChange, plan.occasion.isWeekly { actions.append(("\(page)/dates", say("Cancel dates"))) }
+        if mayChange, plan.repeats { actions.append(("\(page)/dates", say("Cancel dates"))) }
         return actions + [("/events/new?copy=\(post)", say("Copy the event"))]
     }
 
@@ -82,7 +82,7 @@ struct EventCard: Sendable {
             items.append("<a href=\"\(page)#answers\">\(say("All answers"))</a>")
         }
         // Beside a cancellation, these words would seem to cancel all weeks.
-        if plan.occasion.isWeekly, !plan.isCancelled { items.append("<span>\(say("Every week"))</span>") }
+        if plan.repeats, !plan.isCancelled { items.append("<span>\(say("Every week"))</span>") }
         if !isInList, mayChange {
             items.append("<a href=\"\(page)/edit\">\(say("Change or cancel"))</a>")
         } else if !isInList, isAhead || fields == nil {

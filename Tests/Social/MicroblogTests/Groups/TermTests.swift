@@ -48,15 +48,64 @@ struct TermTests {
             try await club.setWeeks([3: false])
             let expected = """
                 Dates changed: Rehearsal
-                Cancelled: Mar 31, 2026 (Easter)
                 No longer cancelled: Apr 14, 2026
 
+                Announced earlier:
+                Cancelled: Mar 31, 2026 (Easter)
                 Cancelled: Rehearsal, Tuesday, Mar 24, 2026, 19:00
                 Snow
                 """
             #expect(try await club.heard(by: "mallory") == [expected])
             try await club.blog.posts.remove(club.id, as: club.carol)
             #expect(try await club.heard(by: "mallory") == ["Cancelled: Rehearsal, Tuesday, Mar 24, 2026, 19:00"])
+        }
+    }
+
+    @Test("Dates come first until people have heard of them")
+    func newDatesFirst() async throws {
+        try await TestRehearsal.use { (club) async throws in
+            try await club.setWeeks([1: true], because: "Easter")
+            try await club.endPause()
+            try await club.setWeeks([5: true])
+            try await club.setWeeks([6: true])
+            try await club.endPause()
+            let expected = """
+                Dates cancelled: Rehearsal
+                Cancelled: Apr 28, 2026 · May 5, 2026
+
+                Announced earlier:
+                Cancelled: Mar 31, 2026 (Easter)
+                """
+            #expect(try await club.heard(by: "mallory") == [expected])
+        }
+    }
+
+    @Test(
+        "Owners hear at once that the later weeks have gone with their author, and only once", arguments: [false, true])
+    func stalled(returns: Bool) async throws {
+        try await TestRehearsal.use { (club) async throws in
+            let (blog, members) = (club.blog, club.blog.accounts.formerMembers)
+            func repeatsAfterJob() async throws -> Bool {
+                try await blog.database.catchUp(.linearizable)
+                let job = StalledSeries(posts: blog.posts)
+                if job.search() { try await job.tell(blog.database.permit()) }
+                try await blog.database.catchUp(.linearizable)
+                return try await blog.events.event(club.id, for: club.bob.reader).plan.repeats
+            }
+            func notifications() -> [NotificationID] {
+                blog.index.read { $0.notificationFeed.notifications(of: .member("bob")) }
+                    .filter { $0.kind == .eventGone }.map(\.id)
+            }
+            #expect(try await repeatsAfterJob() && club.toldOfEnd.isEmpty)
+            try await members.markAsLeft("carol", by: .operator("a test"))
+            #expect(try await !repeatsAfterJob() && club.toldOfEnd == ["bob"])
+            let told = notifications()
+            if returns { try await members.bringBack("carol", by: .operator("a test")) }
+            try await blog.database.catchUp(.linearizable)
+            try await blog.groups.departures.settle()
+            #expect(try await repeatsAfterJob() == returns)
+            #expect(try await club.dates(after: .hours(4)) == (returns ? ["2026-03-31T19:00"] : []))
+            #expect(notifications() == (returns ? [] : told))
         }
     }
 

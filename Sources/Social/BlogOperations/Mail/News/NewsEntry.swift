@@ -68,7 +68,7 @@ struct NewsEntry {
                 return say("Before: \(Self.times(of: former, say) + place)")
             }
             lines = [headline, before, times, place, news.change.asksAgain ? say("Please answer again.") : nil]
-            if !news.dates.isEmpty { lines += [""] + news.dates.lines(say) }
+            lines += news.furtherParagraphs(say).flatMap { ["", $0] }
         } else {
             let (title, words) = (post.details.eventTitle(in: post.shownText), Self.words(of: post, say))
             let rest = (words.prefix { !$0.isNewline } == title ? String(words.dropFirst(title.count)) : words).trimmed
@@ -76,7 +76,7 @@ struct NewsEntry {
             headline = isReminder ? say("Reminder: \(dated)") : dated
             lines = [
                 isReminder ? say("Reminder: \(title)") : title, times,
-                !isReminder && plan?.occasion.isWeekly == true ? "🔁 " + say("Every week") : nil, place,
+                !isReminder && plan?.repeats == true ? "🔁 " + say("Every week") : nil, place,
                 isReminder && !isAnswered ? say("You have not answered yet.") : nil, rest.isEmpty ? nil : "\n" + rest,
             ]
         }
