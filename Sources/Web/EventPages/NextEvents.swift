@@ -15,8 +15,8 @@ package struct NextEvents: PagePart {
     package init(parts: PageParts) { self.parts = parts }
 
     /// The section on the group's page.
-    /// - Parameter shown: the posts that stand close below it.
-    package func html(inTopic topic: String, mayPost: Bool, except shown: [UInt64], _ viewer: Viewer) async throws
+    /// - Parameter below: the post that stands right below it. If that is the only event, no list repeats it.
+    package func html(inTopic topic: String, mayPost: Bool, below: UInt64?, _ viewer: Viewer) async throws
         -> HTML
     {
         guard let reader = viewer.user?.reader else { return "" }
@@ -24,11 +24,12 @@ package struct NextEvents: PagePart {
         let next = try await events.next(inTopic: topic, for: reader, limit: Self.onGroupPage + 1)
         var links: [HTML] =
             mayPost ? ["<a href=\"/events/new\(query)\">\(say("New event"))</a>"] : []
-        if next.count > Self.onGroupPage { links.append("<a href=\"/events\(query)\">\(say("More events"))</a>") }
+        if next.count > Self.onGroupPage || next.contains(where: \.plan.repeats) {
+            links.append("<a href=\"/events\(query)\">\(say("More events"))</a>")
+        }
         let footer: HTML = links.isEmpty ? "" : "<p class=\"event-links\">\(links.joined(separator: " "))</p>"
-        let listed = next.prefix(Self.onGroupPage).filter { !shown.contains($0.id.rawValue) }
-        guard !listed.isEmpty else { return footer }
-        let items: [HTML] = listed.map {
+        guard next.contains(where: { $0.id.rawValue != below }) else { return footer }
+        let items: [HTML] = next.prefix(Self.onGroupPage).map {
             "<li>\(ListedDate(AgendaDate($0), namesGroup: false, now: clock.now, say).summary(namingAnswer: true))</li>"
         }
         let list: HTML = "<ul class=\"next-events\">\(items.joined())</ul>"

@@ -32,8 +32,8 @@ struct GroupTimelinePages: PageArea {
         view.timeline = try await timelineViews.view(page, of: .group(group.id), in: view.frame, context, viewer)
         view.frame.seenURL = view.timeline?.frame.seenURL
         guard page.isNewest else { return view }
-        let shown = (view.timeline?.firstPosts ?? []) + posts.groupPins.posts(in: group.id).map(\.rawValue)
-        view.events = try await nextEvents.html(inTopic: group.id.topic, mayPost: group.mayPost, except: shown, viewer)
+        let top = posts.groupPins.posts(in: group.id).first?.rawValue ?? view.timeline?.firstPosts.first
+        view.events = try await nextEvents.html(inTopic: group.id.topic, mayPost: group.mayPost, below: top, viewer)
         view.pinned = try await timelineViews.pinnedPosts(in: group.id, context, viewer)
         view.hasPinned = !view.pinned.isEmpty
         view.unreadPosts = Frames.badge(unread, say)

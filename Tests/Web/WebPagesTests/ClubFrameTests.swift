@@ -14,12 +14,14 @@ extension Club.Member {
 
     /// - Returns: the id of the event's post.
     @discardableResult
-    fileprivate func plan(_ title: String, inDays days: Double, in group: String) async throws -> String {
+    fileprivate func plan(_ title: String, inDays days: Double, in group: String, _ more: [String: String] = [:])
+        async throws -> String
+    {
         let day = Date(timeIntervalSinceNow: days * 86_400).ISO8601Format().prefix(10)
         let address = try #require(
             try await browser.page(group).links.first { $0.address.hasPrefix("/events/new") }?.address)
         let form = try await browser.page(address).form(to: "/events/new")
-        try await browser.submit(form, ["title": title, "start": "\(day)T19:30", "zone": "UTC"])
+        try await browser.submit(form, ["title": title, "start": "\(day)T19:30", "zone": "UTC"].merging(more) { $1 })
         return try #require(try await browser.page(group).posts.first { $0.text.contains(title) }?.id)
     }
 
@@ -100,6 +102,33 @@ struct ClubFrameTests {
             ahead.withLock { $0 = 3 * 86_400_000 }
             #expect(try await cards() == ["poll event past"])
             #expect(try await club.bob.dates().isEmpty)
+        }
+    }
+
+    @Test("a group's page begins with its next events, unless the only one is its first post")
+    func nextEventsOfGroup() async throws {
+        try await withClub { club in
+            let group = try await club.alice.found("Choir", with: "bob")
+            func listed() async throws -> [String] {
+                try await club.bob.links(on: group, in: "ul", "next-events").map(\.text)
+            }
+            try await club.alice.plan("Party", inDays: 6, in: group)
+            #expect(try await listed().isEmpty)
+            try await club.alice.post("!choir Photos of the trip")
+            #expect(try await listed() == ["Party"])
+            try await club.alice.plan("Concert", inDays: 2, in: group)
+            #expect(try await listed() == ["Concert", "Party"])
+        }
+    }
+
+    @Test("gives an evening that passes midnight one date, and a weekend two", arguments: [1.0, 2])
+    func night(days: Double) async throws {
+        try await withClub { club in
+            let group = try await club.alice.found("Choir", with: "bob")
+            let end = Date(timeIntervalSinceNow: (3 + days) * 86_400).ISO8601Format().prefix(10)
+            try await club.alice.plan("Party", inDays: 3, in: group, ["end": "\(end)T01:00"])
+            let dates = try await club.bob.browser.page("/home").root.all("aside").map(\.text).joined()
+            #expect(dates.contains("01:00") && dates.contains("19:30–01:00") == (days == 1), "\(dates)")
         }
     }
 

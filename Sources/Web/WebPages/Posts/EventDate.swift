@@ -8,6 +8,8 @@ import TupleSpace
 package struct EventDate {
     /// Within this distance, a day and a month are clear without their year.
     private static let near = TimeSpan.days(180)
+    /// A shorter event that passes midnight needs no second date.
+    private static let night = TimeSpan.hours(12)
 
     private let plan: EventPlan
     private let reference: WallTime
@@ -42,7 +44,8 @@ package struct EventDate {
     package var time: HTML {
         let (start, end) = (plan.start, plan.end ?? plan.start)
         let isNear = start.moment < reference + Self.near && reference < start.moment + Self.near
-        guard isNear, end.local.dayNumber == start.local.dayNumber else { return HTML(text: EventText(plan, say).time) }
+        let isOneDate = end.local.dayNumber == start.local.dayNumber || end.moment < start.moment + Self.night
+        guard isNear, isOneDate else { return HTML(text: EventText(plan, say).time) }
         return plan.end == nil ? "\(weekday) \(start.clock)" : "\(weekday) \(start.clock)–\(end.clock)"
     }
 
