@@ -14,6 +14,21 @@ final class MailSubmission: Sendable {
         var needsNewConnection = false
     }
 
+    enum Content {
+        case message(MailMessage)
+        /// Only begins a mail.
+        case sender(MailAddress)
+        /// Names the sender of the mail that was begun as its recipient.
+        case ownAddress(MailAddress)
+
+        var sender: MailAddress {
+            switch self {
+            case .message(let message): message.sender
+            case .sender(let address), .ownAddress(let address): address
+            }
+        }
+    }
+
     /// These mechanisms work however the server stores its passwords. A login always uses TLS.
     ///
     /// libcurl would prefer Kerberos, which needs a ticket, or challenges, which many servers offer but cannot check. It tries no second mechanism.
@@ -23,22 +38,18 @@ final class MailSubmission: Sendable {
     /// These replies refuse the mechanism, and not the password (RFC 4954, sections 4 and 6).
     private static let mechanismRefusals = ["504", "534"]
 
-    private let message: MailMessage?
-    private let sender: MailAddress
+    private let content: Content
     private let session: SMTPSession
     private let entry: AddressRace.Entry?
     private let deadline: ContinuousClock.Instant
     private let isCancelled = Atomic(false)
     private var server: SMTPServer { session.server }
 
-    /// - Parameter message: nil to end after the sender.
     init(
-        _ message: MailMessage?, from sender: MailAddress, in session: SMTPSession, entry: AddressRace.Entry? = nil,
+        _ content: Content, in session: SMTPSession, entry: AddressRace.Entry? = nil,
         until deadline: ContinuousClock.Instant
     ) {
-        (self.message, self.sender, self.session, self.entry, self.deadline) = (
-            message, sender, session, entry, deadline
-        )
+        (self.content, self.session, self.entry, self.deadline) = (content, session, entry, deadline)
     }
 
     func run() async -> Result {
@@ -73,6 +84,9 @@ final class MailSubmission: Sendable {
         defer { context.release() }
         let milliseconds = max(1, Int(ContinuousClock.now.duration(to: deadline) / .milliseconds(1)))
         let scheme = server.security == .implicitTLS ? "smtps" : "smtp"
+        let sender = content.sender
+        let message: MailMessage? = if case .message(let message) = content { message } else { nil }
+        let verb = if case .ownAddress = content { "RCPT TO" } else { "MAIL FROM" }
         var request = starling_smtp_request(
             url: string("\(scheme)://\(server.urlHost ?? ""):\(server.port)/\(sender.domain)"),
             connect_to: string("::\(SMTPServer.urlHost(session.address)):\(server.port)"),
@@ -80,7 +94,7 @@ final class MailSubmission: Sendable {
             password: string(server.password), mechanisms: string(mechanisms), authority: string(server.authority),
             sender: string(sender.text), recipient: string(message?.recipient.text ?? ""),
             message: string(message?.text ?? ""),
-            command: string("MAIL FROM:<\(sender.text.replacing("%", with: "%25"))>"),
+            command: string("\(verb):<\(sender.text.replacing("%", with: "%25"))>"),
             timeout_milliseconds: milliseconds,
             may_send: { MailSubmission.of($0)?.entry?.claim() == false ? 0 : 1 },
             is_cancelled: { context in

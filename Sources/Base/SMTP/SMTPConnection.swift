@@ -23,25 +23,30 @@ package actor SMTPConnection {
     package func send(_ message: MailMessage, within timeout: Duration) async -> SMTPFailure? {
         let deadline = ContinuousClock.now + timeout
         if let used = session.take() {
-            let result = await MailSubmission(message, from: message.sender, in: used, until: deadline).run()
+            let result = await MailSubmission(.message(message), in: used, until: deadline).run()
             if result.failure == nil { session = used }
             guard result.needsNewConnection else { return result.failure }
         }
-        return await open(for: message, from: message.sender, until: deadline)
+        return await open(for: .message(message), until: deadline)
     }
 
     /// Signs in and names the sender on a new connection, but sends no message.
-    /// - Returns: nil if the server has accepted both.
-    package func check(sender: MailAddress, within timeout: Duration) async -> SMTPFailure? {
+    /// - Parameter asRecipient: whether to name the sender as the recipient, too.
+    /// - Returns: nil if the server has accepted all of that.
+    package func check(sender: MailAddress, asRecipient: Bool = false, within timeout: Duration) async -> SMTPFailure? {
         await close()
-        let failure = await open(for: nil, from: sender, until: .now + timeout)
+        let deadline = ContinuousClock.now + timeout
+        var failure = await open(for: .sender(sender), until: deadline)
+        if asRecipient, let session {
+            failure = await MailSubmission(.ownAddress(sender), in: session, until: deadline).run().failure
+        }
         await close()
         return failure
     }
 
     package func close() async { await session.take()?.close() }
 
-    private func open(for message: MailMessage?, from sender: MailAddress, until deadline: ContinuousClock.Instant)
+    private func open(for content: MailSubmission.Content, until deadline: ContinuousClock.Instant)
         async -> SMTPFailure?
     {
         guard server.urlHost != nil else { return SMTPFailure(.connection, "") }
@@ -53,7 +58,7 @@ package actor SMTPConnection {
         let attempt = await AddressRace.run(addresses, headStart: Self.headStart, preferring: hasConnected) {
             [server] address, entry -> Attempt in
             let session = SMTPSession(to: server, at: address)
-            let submission = MailSubmission(message, from: sender, in: session, entry: entry, until: deadline)
+            let submission = MailSubmission(content, in: session, entry: entry, until: deadline)
             return (await submission.run().failure, session)
         }.result
         if attempt.failure == nil { session = attempt.session }

@@ -55,8 +55,10 @@ package struct SMTPFailure: Error, Equatable, Sendable {
 
     package var isPermanent: Bool { detail.hasPrefix("5") }
 
-    /// Whether the reply is the one by which servers without enhanced codes refuse an unknown address (RFC 5321, section 4.2.2).
-    package var suggestsDeadAddress: Bool {
-        cause == .recipient && ["550", "551", "553"].contains(detail.prefix(3)) && Self.status(in: detail).isEmpty
-    }
+    /// Whether the server has refused the recipient, and names no policy (RFC 3463, section 3.8). A policy may forbid all mail to
+    /// other domains.
+    package var mayBlameAddress: Bool { cause == .recipient && !Self.status(in: detail).dropFirst().hasPrefix(".7.") }
+
+    /// Whether the address is dead if the server repeats this reply while it takes other mail. The code 552 means a full mailbox.
+    package var suggestsDeadAddress: Bool { mayBlameAddress && isPermanent && !detail.hasPrefix("552") }
 }

@@ -108,6 +108,20 @@ struct MailSubmissionTests {
         #expect(failure?.cause == cause && peer.events == ["PLAIN"])
     }
 
+    @Test(
+        "is not needed to check a recipient",
+        arguments: [("250 ok", nil), ("550 5.2.1 disabled", SMTPFailure.Cause.deadAddress)])
+    func ownAddress(reply: String, cause: SMTPFailure.Cause?) async throws {
+        let peer = Server()
+        let listener = try LoopbackListener { peer.serve($0, replies: ["RCPT": reply]) }
+        defer { withExtendedLifetime(listener) {} }
+        var server = SMTPServer(port: listener.port)
+        (server.user, server.password) = ("club", "green tea")
+        let failure = await SMTPConnection(to: server).check(
+            sender: try #require(MailAddress("club@a.example")), asRecipient: true, within: .seconds(60))
+        #expect(failure?.cause == cause && peer.events == ["PLAIN"] && listener.connectionCount == 1)
+    }
+
     @Test("passes a dead address, and the certificate is checked for the server's name")
     func deadAddress() async throws {
         let (peer, authority) = (Server(), try TestAuthority())

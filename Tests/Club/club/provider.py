@@ -27,6 +27,8 @@ REFUSALS = (
     Block("RCPT", "550 5.1.8 Access denied, bad outbound sender"),
     Block("RCPT", "553 5.7.1 <club@blog.example>: Sender address rejected: not owned by user club"),
     Block("RCPT", "550 Sending too fast"),
+    Block("RCPT", "550 5.2.1 This account is disabled"),
+    Block("RCPT", "554 5.2.2 The sender's mailbox is full"),
     Block("DATA", "451 Requested action aborted: local error in processing"),
     Block("DATA", "550 5.7.1 Outgoing mail from this account has been suspended"),
     Block("DATA", "550 User has exceeded its 24-hour sending limit."),

@@ -37,6 +37,7 @@ struct MailingSite {
         var transport = MailTransport()
         (transport.interval, transport.probeSeconds) = (.milliseconds(20), [0])
         transport.check = { _, _ in outbox.failures.withLock { $0.popLast() } }
+        transport.takesOwnAddress = { _, _ in !outbox.isBusy.withLock { $0 } }
         transport.send = { _, message, _ in
             if let failure = outbox.failures.withLock({ $0.popLast() }) { return failure }
             if outbox.isBusy.withLock({ $0 }) { return SMTPFailure(.other, "451 <later>") }

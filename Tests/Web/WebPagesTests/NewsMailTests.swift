@@ -5,6 +5,7 @@ import MicroblogHTTP
 @testable import BlogOperations
 import BlogStore
 @testable import Microblog
+import SMTP
 import Synchronization
 @testable import TestGateway
 import Testing
@@ -104,6 +105,23 @@ struct NewsMailTests {
             site.outbox.isBusy.withLock { $0 = false }
             let mails = try await site.mails(until: "An event was cancelled")
             #expect(mails.count == 1 && !mails[0].contains("Rehearsal"))
+        }
+    }
+
+    @Test(
+        "An owner sees that a cancellation was refused, whether it was given up or set aside",
+        arguments: [SMTPFailure(.refused, "552 5.2.2 full"), SMTPFailure(.recipient, "452 4.2.2 full")])
+    func refused(failure: SMTPFailure) async throws {
+        try await use { site, blog, ada in
+            let id = try await event("Rehearsal", site)
+            let (path, line) = (PagePath.post(id, by: "ada"), "Mails that could not be sent: 1.")
+            _ = try await site.mails(until: "Rehearsal")
+            #expect(try await !site.ada.get(path).body.contains(line))
+            site.outbox.failures.withLock { $0 = Array(repeating: failure, count: 10_000) }
+            try await blog.events.setCancelled(true, id, as: ada)
+            try await eventually("she is told") { try await site.ada.get(path).body.contains(line) }
+            #expect(try await site.queue.pause() == nil)
+            #expect(try await !site.bob.get(path).body.contains(line))
         }
     }
 

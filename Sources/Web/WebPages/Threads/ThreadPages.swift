@@ -77,13 +77,21 @@ struct ThreadPages: PageArea {
                 to: "count waiting mails", { try await mail.waitingNews.count(about: status, for: user) }) ?? nil
         else { return nil }
         let (say, details) = (viewer.say, status.original.post.details)
-        let line = say("Mails that still wait: \(say.number(count.people)).")
-        if count.isPaused {
-            return line + " "
-                + say("The mail server takes none at the moment. If this is urgent, tell people in another way.")
+        var sentences: [String] = []
+        if count.people > 0 {
+            sentences.append(say("Mails that still wait: \(say.number(count.people))."))
+            if count.isPaused {
+                sentences.append(
+                    say("The mail server takes none at the moment. If this is urgent, tell people in another way."))
+            } else if details.event == nil, details.news == nil {
+                sentences.append(say("Each member gets at most one such mail an hour."))
+            }
         }
-        return details.event != nil || details.news != nil
-            ? line : line + " " + say("Each member gets at most one such mail an hour.")
+        if count.refused > 0 {
+            sentences.append(
+                say("Mails that could not be sent: \(say.number(count.refused)). An admin can see whose they are."))
+        }
+        return sentences.joined(separator: " ")
     }
 
     private static func linkToMoreReplies(_ status: Status, _ say: Language) -> HTML {

@@ -13,7 +13,7 @@ import TupleSpace
 struct MailPauseTests {
     @Test(
         "loses no mail in a block, is seldom asked, and then gets the cancellations first",
-        arguments: [SMTPFailure.Cause.login, .sender, .other, .recipient, .content])
+        arguments: [SMTPFailure.Cause.login, .sender, .other, .recipient, .content, .deadAddress, .refused])
     func block(cause: SMTPFailure.Cause) async throws {
         try await TestPostOffice.use { office, choir in
             office.refusal.withLock { $0 = { _ in SMTPFailure(cause, "550 no") } }
@@ -51,13 +51,12 @@ struct MailPauseTests {
 
     @Test("every address does not unconfirm them one by one") func wrongServer() async throws {
         try await TestPostOffice.use { office, _ in
-            office.refusal.withLock { $0 = { _ in SMTPFailure(.deadAddress, "550 5.1.1 no") } }
+            office.refusal.withLock { $0 = { $0.to == "club" ? nil : SMTPFailure(.deadAddress, "550 5.1.1 no") } }
             for name in ["alice", "bob", "carol", "mallory"] as [AccountName] {
-                let mailbox = Mailbox(of: name, address: "\(name)@example.org", language: "en")
-                try await office.blog.database.commit(
-                    BlogTransaction(office.queue.steps(toSend: Letter(subject: "Hello"), to: mailbox)))
+                try await office.queueMail(to: name)
                 try await office.mails()
             }
+            #expect(try await office.queue.mailbox(Mailbox.template(of: "carol")) == nil)
             #expect(try await office.queue.mailbox(Mailbox.template(of: "mallory")) != nil)
             #expect(try await office.queue.pause() != nil)
         }
@@ -86,15 +85,81 @@ struct MailPauseTests {
     }
 
     @Test(
+        "the only mail pauses the queue only if the reply names a policy",
+        arguments: [("550 no such user", false), ("452 4.2.2 full", false), ("554 5.7.1 relay denied", true)])
+    func onlyMail(reply: String, pauses: Bool) async throws {
+        try await TestPostOffice.use { office, _ in
+            office.refusal.withLock { $0 = { $0.to == "carol" ? SMTPFailure(.recipient, reply) : nil } }
+            try await office.queueMail(to: "carol")
+            #expect(try await office.mails().isEmpty)
+            #expect(try await (office.queue.pause() != nil) == pauses)
+            office.refusal.withLock { $0 = { _ in nil } }
+            #expect(try await office.mails(after: .minutes(1)).map(\.to) == ["carol"])
+        }
+    }
+
+    @Test("five people pauses the queue, although it takes its own address")
+    func onlyOwnDomain() async throws {
+        try await TestPostOffice.use { office, _ in
+            office.refusal.withLock { $0 = { $0.to == "club" ? nil : SMTPFailure(.recipient, "550 no relay") } }
+            for number in 1...5 {
+                try await office.queueMail(to: AccountName("m\(number)"))
+                try await office.mails()
+                #expect(try await (office.queue.pause() != nil) == (number == 5))
+            }
+        }
+    }
+
+    @Test("one address for hours does not delay the retry of another member's cancellation")
+    func retryBesideFullMailbox() async throws {
+        try await TestPostOffice.use { office, choir in
+            let full = SMTPFailure(.recipient, "452 4.2.2 full")
+            office.refusal.withLock { $0 = { $0.to == "carol" ? full : nil } }
+            try await office.post("Early", as: choir.bob)
+            for _ in 0..<12 { try await office.mails(after: .minutes(16)) }
+            office.refusal.withLock {
+                $0 = { $0.to == "club" ? nil : $0.to == "carol" ? full : SMTPFailure(.recipient, "451 4.3.0 later") }
+            }
+            try await office.blog.events.setCancelled(true, choir.id, as: choir.bob)
+            #expect(try await office.mails().isEmpty)
+            office.refusal.withLock { $0 = { $0.to == "carol" ? full : nil } }
+            #expect(try await office.mails(after: .seconds(30)).map(\.to) == ["mallory"])
+        }
+    }
+
+    @Test("one text to many people gets the next news at once, and is not paused afterwards", arguments: [true, false])
+    func copies(isCancellation: Bool) async throws {
+        try await TestPostOffice.use { office, choir in
+            for number in 1...12 { try await office.admit(AccountName("m\(number)")) }
+            office.refusal.withLock { $0 = { $0.body.contains("Spam") ? SMTPFailure(.content, "554 5.7.1 no") : nil } }
+            try await office.post("Spam", as: choir.bob)
+            for _ in 0..<4 { try await office.mails(after: .minutes(3)) }
+            #expect(try await office.queue.pause() != nil)
+            if isCancellation {
+                try await office.blog.events.setCancelled(true, choir.id, as: choir.bob)
+            } else {
+                _ = try await choir.post("Party", in: choir.group.topic, as: choir.bob)
+            }
+            #expect(try await office.mails().count >= (isCancellation ? 2 : 14))
+            #expect(try await office.queue.pause() == nil)
+            office.refusal.withLock { $0 = { _ in nil } }
+            #expect(try await office.mails(after: .minutes(1)).count { $0.body.contains("Spam") } == 14)
+        }
+    }
+
+    @Test(
         "one address makes it unconfirmed",
-        arguments: [SMTPFailure(.deadAddress, "550 5.1.1 no"), SMTPFailure(.recipient, "550 no")])
+        arguments: [
+            SMTPFailure(.deadAddress, "550 5.1.1 no"), SMTPFailure(.recipient, "550 no"),
+            SMTPFailure(.recipient, "550 5.4.1 Recipient address rejected"),
+        ])
     func deadAddress(failure: SMTPFailure) async throws {
         try await TestPostOffice.use { office, choir in
             office.refusal.withLock { $0 = { $0.to == "carol" ? failure : nil } }
             for title in ["Party", "Concert", "Picnic", "Dance"] {
                 _ = try await choir.post(title, in: choir.group.topic, as: choir.bob)
                 #expect(try await office.mails().map(\.to) == ["mallory"])
-                try await office.mails(after: .hours(2))
+                for _ in 0..<4 { try await office.mails(after: .minutes(30)) }
             }
             #expect(try await office.queue.mailbox(Mailbox.template(of: "carol")) == nil)
             #expect(try await office.queue.mailbox(Mailbox.unconfirmed(of: "carol"))?.isDead == true)

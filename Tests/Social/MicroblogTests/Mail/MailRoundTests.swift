@@ -37,7 +37,9 @@ struct MailRoundTests {
                     apply(round.noteAcceptance(of: mail))
                 }
             }
-            let end = round.end(trustingReplies: true)
+            let own = QueuedMail(name: "club", number: .max, address: "", subject: "", time: now)
+            if round.needsOwnAddress, reply(own, now) == nil { apply(round.noteOwnAddress(trustingReplies: true)) }
+            let end = round.end()
             apply(end.verdicts)
             queue.removeAll { sent.contains($0.number) || ended.contains($0.number) }
             (now, isPaused) = (now + .minutes(5), end.pause != nil)
@@ -56,6 +58,7 @@ struct MailRoundTests {
         var (accepted, free) = (0, WallTime.epoch)
         let result = run(count) { mail, now in
             guard !bad.contains(mail.number), now >= free else { return failure }
+            guard mail.name != "club" else { return nil }
             accepted += 1
             free = now + (accepted == block.0 ? block.1 : spacing)
             return nil
@@ -81,6 +84,9 @@ struct MailRoundTests {
         "believes a few replies that blame their mails, but no server that blames all", arguments: [(4, 4), (30, 0)],
         [SMTPFailure.Cause.deadAddress, .refused])
     func blame(mails: (count: Int, ended: Int), cause: SMTPFailure.Cause) {
-        #expect(run(mails.count) { _, _ in SMTPFailure(cause, "550 no") }.ended.count == mails.ended)
+        #expect(
+            run(mails.count) { mail, _ in mail.name == "club" ? nil : SMTPFailure(cause, "550 no") }.ended.count
+                == mails.ended)
+        #expect(run(mails.count) { _, _ in SMTPFailure(cause, "550 no") }.ended.isEmpty)
     }
 }

@@ -146,6 +146,14 @@ struct MailRuleTests {
         }
     }
 
+    @Test("A new place comes first, and the same time is not called the former one")
+    func place() async throws {
+        try await TestPostOffice.use { office, choir in
+            try await choir.change(as: choir.carol) { $0.place = "Church" }
+            #expect(try await office.mails(to: "bob").first?.body.contains("19:00\n📍 Church\nBefore: Hall\n") == true)
+        }
+    }
+
     @Test("A move names the former time, also after a quick correction, and a reminder asks for a missing answer")
     func words() async throws {
         try await TestPostOffice.use { office, choir in

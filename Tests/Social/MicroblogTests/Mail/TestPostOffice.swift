@@ -1,5 +1,6 @@
 import BlogStore
 import Foundation
+import Localization
 import SMTP
 import Synchronization
 import TupleSpace
@@ -7,6 +8,7 @@ import TupleSpace
 @testable import BlogModel
 @testable import BlogOperations
 @testable import Microblog
+@testable import MicroblogFixtures
 
 /// Mails the news of a `TestRehearsal` only when a test asks. Everybody in the choir has an address.
 final class TestPostOffice: Sendable {
@@ -18,6 +20,8 @@ final class TestPostOffice: Sendable {
     /// The mail server's reply to a mail; nil to accept it.
     let refusal = Mutex<@Sendable (Mail) -> SMTPFailure?> { _ in nil }
     let attempts = Mutex(0)
+    /// Each call has a new sender, which must not forget the turns of the mails that were set aside.
+    private let retries = Mutex((failures: 0, due: WallTime.epoch))
     private let accepted = Mutex<[Mail]>([])
 
     private init(_ rehearsal: TestRehearsal) { self.rehearsal = rehearsal }
@@ -51,6 +55,9 @@ final class TestPostOffice: Sendable {
         var transport = MailTransport()
         transport.interval = .milliseconds(1)
         transport.check = { _, _ in nil }
+        transport.takesOwnAddress = { [self] _, _ in
+            refusal.withLock { $0(Mail(to: "club", subject: "", body: "")) } == nil
+        }
         transport.send = { [self] _, message, _ in
             attempts.withLock { $0 += 1 }
             let mail = Self.read(message.text)
@@ -60,13 +67,29 @@ final class TestPostOffice: Sendable {
         }
         let delivery = MailDelivery(database: blog.database, transport: transport, letters: blog.mail.letters)
         var sender = MailSender(collector: NewsCollector(blog.mail.news), delivery: delivery) { .all }
+        sender.retries = retries.withLock { $0 }
         try await sender.work()
+        retries.withLock { $0 = sender.retries }
         return accepted.withLock { exchange(&$0, with: []) }.filter { $0.to == name ?? $0.to }
     }
 
     @discardableResult
     func post(_ text: String, as user: SignedInUser) async throws -> TupleID {
         try await blog.posts.post(Draft(message: text, topic: rehearsal.group.topic), as: user)
+    }
+
+    func queueMail(to name: AccountName) async throws {
+        let mailbox = Mailbox(of: name, address: "\(name)@example.org", language: "en")
+        try await blog.database.commit(BlogTransaction(queue.steps(toSend: Letter(subject: "Hello"), to: mailbox)))
+    }
+
+    /// Adds a member with an address to the choir.
+    func admit(_ name: AccountName) async throws {
+        let account = try await blog.accounts.create(
+            name: name, password: TestMicroblog.password, role: .user, by: "a test")
+        try await blog.groups.add([account.name], to: rehearsal.group, by: .user(rehearsal.bob))
+        let mailbox = Mailbox(of: name, address: "\(name)@example.org", language: "en")
+        try await blog.database.commit(BlogTransaction([.write(mailbox.fields, to: BlogSpaces.credentials)]))
     }
 
     private static func read(_ text: String) -> Mail {

@@ -62,12 +62,13 @@ struct NewsEntry {
             (headline, lines) = (news.headline(say), [news.text(say)])
         } else if let news {
             headline = news.headline(say)
-            let before = news.former.flatMap { former -> String? in
-                guard let now = plan?.occasion, !former.hasTimeAndPlace(of: now) else { return nil }
-                let place = isHidden || former.place == now.place || former.place.isEmpty ? "" : ", \(former.place)"
-                return say("Before: \(Self.times(of: former, say) + place)")
-            }
-            lines = [headline, before, times, place, news.change.asksAgain ? say("Please answer again.") : nil]
+            let (oldTime, oldPlace) = Self.differences(of: news.former, from: plan?.occasion, say)
+            let old = [oldTime, isHidden ? nil : oldPlace].compactMap { $0 }.joined(separator: ", ")
+            let before = old.isEmpty ? nil : say("Before: \(old)")
+            // The headline has the time, so a new place must follow at once.
+            lines =
+                [headline] + (oldTime == nil && news.former != nil ? [place, before, times] : [before, times, place])
+            if news.change.asksAgain { lines.append(say("Please answer again.")) }
             lines += news.furtherParagraphs(say).flatMap { ["", $0] }
         } else {
             let (title, words) = (post.details.eventTitle(in: post.shownText), Self.words(of: post, say))
@@ -106,6 +107,17 @@ struct NewsEntry {
     private static func label(of account: Account) -> String {
         let name = (account.displayName ?? "").split(whereSeparator: \.isWhitespace).joined(separator: " ")
         return name.isEmpty ? "@\(account.name)" : "\(name) (@\(account.name))"
+    }
+
+    private static func differences(of former: Occasion?, from present: Occasion?, _ say: Language) -> (
+        time: String?, place: String?
+    ) {
+        guard let former, let present else { return (nil, nil) }
+        let isSameTime = (former.start, former.end, former.zone) == (present.start, present.end, present.zone)
+        return (
+            isSameTime ? nil : times(of: former, say),
+            former.place == present.place || former.place.isEmpty ? nil : former.place
+        )
     }
 
     private static func times(of occasion: Occasion, _ say: Language) -> String {

@@ -4,10 +4,12 @@ import BlogModel
 import BlogStore
 import TupleSpace
 
-/// Counts the people whose mail about an event or an owner's post has not left yet.
+/// Counts the people whose mail about an event or an owner's post has not left yet, or was given up.
 package final class WaitingNews: BlogService {
     package struct Count: Sendable {
         package let people: Int
+        /// The further people whose mail was given up, or is refused while others leave.
+        package let refused: Int
         /// Whether the mail server takes no mail.
         package let isPaused: Bool
     }
@@ -24,7 +26,7 @@ package final class WaitingNews: BlogService {
 
     private var queue: MailQueue { MailQueue(database: database) }
 
-    /// Nil if no mail waits, or the user is neither the post's author nor an owner of its group.
+    /// Nil if all mails have left, or the user is neither the post's author nor an owner of its group.
     package func count(about status: Status, for user: SignedInUser) async throws -> Count? {
         let (id, author, post) = status.original
         let event = post.details.event == nil ? post.details.news?.event : id
@@ -38,11 +40,15 @@ package final class WaitingNews: BlogService {
             )
         }
         guard maySee, let newest = posts.max() else { return nil }
-        var names: Set<AccountName> = []
-        for mail in try await queue.mails(QueuedMail.waitingNews, .local) {
-            if event != nil ? mail.event == event : isCovered(id, by: mail) { names.insert(mail.name) }
+        let mails = try await queue.mails(QueuedMail.waitingNews, .local).filter {
+            event != nil ? $0.event == event : isCovered(id, by: $0)
         }
-
+        var names = Set(mails.map(\.name))
+        var refused = Set(mails.filter(\.isSetAside).map(\.name))
+        if event != nil {
+            let failed = try await queue.mails(QueuedMail.failed(), .local)
+            refused.formUnion(failed.filter { $0.event == event && $0.time >= clock.time(of: newest) }.map(\.name))
+        }
         let age: TimeSpan = event == nil ? Self.longestWait : .minutes(1)
         if clock.now < clock.time(of: newest) + age, !queued.withLock({ $0.contains(newest) }) {
             let rest = try await unqueued(newest, isEvent: event != nil)
@@ -50,7 +56,9 @@ package final class WaitingNews: BlogService {
             let oldest = clock.firstID(at: clock.now - Self.longestWait)
             if rest.isEmpty { queued.withLock { $0 = $0.filter { $0 > oldest }.union([newest]) } }
         }
-        return names.isEmpty ? nil : Count(people: names.count, isPaused: try await queue.pause() != nil)
+        guard !names.isEmpty || !refused.isEmpty else { return nil }
+        return Count(
+            people: names.subtracting(refused).count, refused: refused.count, isPaused: try await queue.pause() != nil)
     }
 
     private func item(_ post: TupleID, of name: AccountName) -> MailedNews.Item? {

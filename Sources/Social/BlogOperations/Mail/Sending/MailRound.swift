@@ -6,12 +6,18 @@ import TupleSpace
 ///
 /// Few replies say whether the mail or the site's account is at fault. So after a refusal it tries a different mail. If that is refused, too, the
 /// queue pauses. Otherwise the first mail is set aside. It is not given up yet, because a limit may have ended just between the two.
+/// If no other mail is left after a refused recipient, the site's own address takes its place.
 struct MailRound {
     struct Refusal: Equatable {
         var mail: QueuedMail
         var failure: SMTPFailure
         /// The address to which the mail was sent.
         var address: String
+
+        /// Whether another mail may be refused for the same reason, although the mail server works.
+        func mayConcern(_ other: QueuedMail) -> Bool {
+            other.name == mail.name || failure.cause == .content && other.isCopy(of: mail)
+        }
     }
 
     enum Verdict: Equatable {
@@ -24,6 +30,8 @@ struct MailRound {
     private static let mostRefusals = 5
     /// The same for unclear refusals of the content, or during a pause. Several bad addresses can come in a row.
     private static let unclearRefusals = 2
+    /// So many refusals end the turn of the mails that were set aside. Each costs a login.
+    private static let refusalsInTurn = 3
     /// A mail that was set aside gets its last attempt only after so many others, and at this age.
     private static let (attemptsBeforeLast, ageAtLast) = (3, TimeSpan.hours(1))
     /// This keeps a transaction within `Limits.steps`.
@@ -32,11 +40,17 @@ struct MailRound {
     let now: WallTime
     /// Whether the last mail that was tried among those set aside has been accepted; nil if none was tried.
     private(set) var isRetryAccepted: Bool?
+    /// Whether a mail was set aside that must not wait as long as those that have been refused for hours.
+    private(set) var needsEarlyRetry = false
+    private var refusedRetries = 0
     /// The next mail is the last.
     private var waiting: [QueuedMail]
     /// The refusals since the last accepted mail.
     private var refusals: [Refusal] = []
     private var outage: SMTPFailure?
+    /// The news of the accepted mails.
+    private var accepted: Set<NotificationID?> = []
+    private var wasLastAccepted = false
     /// Whether the queue is paused, and no mail was accepted yet.
     private var isProbing: Bool
     /// The mail that ends if it is refused, and the next one accepted.
@@ -45,7 +59,7 @@ struct MailRound {
     private var suspects: Set<AccountName>
 
     /// - Parameters:
-    ///   - retries: whether the mails that were set aside have their turn. The first refusal ends that turn.
+    ///   - retries: whether the mails that were set aside have their turn.
     ///   - isRested: whether this is the first round on a connection, so that no earlier mail has used up a rate limit.
     init(_ mails: [QueuedMail], isPaused: Bool, retries: Bool, isRested: Bool, at now: WallTime) {
         (self.now, isProbing) = (now, isPaused)
@@ -62,7 +76,10 @@ struct MailRound {
                 }
             return (rank, mail.attempts > 0 ? 0 : 1, mail.time)
         }
-        var aside = mails.filter(\.isSetAside).sorted { $0.attempts > $1.attempts }
+        func turn(_ mail: QueuedMail) -> (Int, Int, Int) {
+            (mail.attempts, mail.problem?.isPermanent == true ? 1 : 0, mail.isCancellation ? 0 : 1)
+        }
+        var aside = mails.filter(\.isSetAside).sorted { turn($0) > turn($1) }
         suspects = Set(aside.filter { $0.problem?.isOfRecipient == true }.map(\.name))
         waiting = mails.filter { !$0.isSetAside }.sorted { rank($0) > rank($1) }
         let ripe = aside.firstIndex {
@@ -77,6 +94,11 @@ struct MailRound {
         }
         // Their refusals say nothing of the provider, so they alone cannot be a probe.
         if retries, !isPaused || !waiting.isEmpty { waiting.insert(contentsOf: aside, at: 0) }
+    }
+
+    /// Takes over what the round before has accepted, because a round may end after any mail.
+    mutating func follow(_ previous: MailRound) {
+        (accepted, wasLastAccepted) = (previous.accepted, previous.wasLastAccepted)
     }
 
     var count: Int { waiting.count }
@@ -112,8 +134,8 @@ struct MailRound {
 
     /// The newest mail is the least likely to have the refused content. Mails that were tried take turns.
     private func mostDifferent() -> Int? {
-        func rank(_ mail: QueuedMail) -> (Int, Int, WallTime) {
-            (mail.attempts == 0 && isForOther(mail) ? 1 : 0, -mail.attempts, mail.time)
+        func rank(_ mail: QueuedMail) -> (Int, Int, Int, WallTime) {
+            (isUnrelated(mail) ? 1 : 0, mail.attempts == 0 && isForOther(mail) ? 1 : 0, -mail.attempts, mail.time)
         }
         return waiting.indices.max { rank(waiting[$0]) < rank(waiting[$1]) }
     }
@@ -122,31 +144,43 @@ struct MailRound {
         !suspects.contains(mail.name) && !refusals.contains { $0.mail.name == mail.name }
     }
 
+    /// Whether nothing speaks against a mail, if the mail server works.
+    private func isUnrelated(_ mail: QueuedMail) -> Bool {
+        mail.attempts == 0 && !suspects.contains(mail.name) && !refusals.contains { $0.mayConcern(mail) }
+    }
+
     /// Lets mails have another attempt in this round.
     mutating func putBack(_ mails: some Sequence<QueuedMail>) { waiting += mails.reversed() }
 
     mutating func noteAcceptance(of mail: QueuedMail) -> [Verdict] {
         if mail.isSetAside { isRetryAccepted = true }
-        isProbing = false
-        return exchange(&refusals, with: []).map { refusal in
+        (isProbing, wasLastAccepted) = (false, true)
+        accepted.insert(mail.news)
+        return exchange(&refusals, with: []).flatMap { refusal in
             let (failure, isLast) = (refusal.failure, refusal.mail.number == onTrial && refusal.failure.isPermanent)
-            guard failure.blamesMail || isLast else { return setAside(refusal) }
-            return .ends(refusal, isAddressDead: failure.cause == .deadAddress || failure.suggestsDeadAddress)
+            guard failure.blamesMail || isLast else { return setAsideWithCopies(refusal) }
+            return [.ends(refusal, isAddressDead: failure.cause == .deadAddress || failure.suggestsDeadAddress)]
         }
     }
 
     mutating func note(_ refusal: Refusal) -> [Verdict] {
         let (mail, cause) = (refusal.mail, refusal.failure.cause)
+        let followsAcceptance = exchange(&wasLastAccepted, with: false)
         guard !mail.isTest else { return [.ends(refusal, isAddressDead: false)] }
         switch cause {
         case .refused: refusals.append(refusal)
         case .recipient, .content:
             if mail.isSetAside, mail.number != onTrial {
-                isRetryAccepted = false
-                waiting.removeAll(where: \.isSetAside)
+                (isRetryAccepted, refusedRetries) = (false, refusedRetries + 1)
+                let isOver = refusedRetries >= Self.refusalsInTurn
+                waiting.removeAll { $0.isSetAside && (isOver || refusal.mayConcern($0)) }
                 return [setAside(refusal)]
             }
             if !mail.isSetAside, cause == .recipient, suspects.contains(mail.name) { return [setAside(refusal)] }
+            // It was refused both before and after the mails that were accepted.
+            if !mail.isSetAside, mail.attempts > 0, followsAcceptance, blamesText(refusal) {
+                return setAsideWithCopies(refusal)
+            }
             refusals.append(refusal)
         case .deadAddress:
             refusals.append(refusal)
@@ -156,25 +190,53 @@ struct MailRound {
         return []
     }
 
-    /// Whether the round ends with replies that blame their mails, although no later mail shows that the server takes any.
-    var hasUnprovenBlame: Bool {
-        outage == nil && refusals.count < Self.mostRefusals && refusals.contains(where: \.failure.blamesMail)
+    /// Whether the round ends with refusals that may concern single addresses, and no mail for anybody else is left.
+    var needsOwnAddress: Bool {
+        outage == nil && refusals.count < Self.mostRefusals && refusals.contains(where: mayConcernAddress)
+            && !waiting.contains { !$0.isSetAside && isForOther($0) }
     }
 
+    /// Whether mails would end although no later one was accepted.
+    var hasUnprovenBlame: Bool { refusals.contains(where: \.failure.blamesMail) }
+
+    /// A server may take its own addresses and no others. So too many refused people pause the queue in any case.
+    private func mayConcernAddress(_ refusal: Refusal) -> Bool {
+        refusal.failure.blamesMail
+            || refusal.failure.mayBlameAddress && suspects.union(refusals.map(\.mail.name)).count < Self.mostRefusals
+    }
+
+    /// The mail server would take a mail to the site's own address, so it does not refuse all recipients.
     /// - Parameter trustsReplies: whether to accept the unproven blame.
-    /// - Returns: also the failure that pauses the queue, and whether no other mail was left to try.
-    func end(trustingReplies trustsReplies: Bool) -> (
-        verdicts: [Verdict], pause: (failure: SMTPFailure, awaitsOtherMail: Bool)?
-    ) {
-        let trustsReplies = trustsReplies && hasUnprovenBlame
-        let verdicts: [Verdict] = refusals.map {
-            trustsReplies && $0.failure.blamesMail
-                ? .ends($0, isAddressDead: $0.failure.cause == .deadAddress) : .waits(Self.tried($0))
+    mutating func noteOwnAddress(trustingReplies trustsReplies: Bool) -> [Verdict] {
+        let settled = refusals.filter { mayConcernAddress($0) && (trustsReplies || !$0.failure.blamesMail) }
+        refusals.removeAll(where: settled.contains)
+        return settled.map {
+            $0.failure.blamesMail ? .ends($0, isAddressDead: $0.failure.cause == .deadAddress) : setAside($0)
         }
+    }
+
+    /// - Returns: also the failure that pauses the queue, and whether no other mail was left to try.
+    func end() -> (verdicts: [Verdict], pause: (failure: SMTPFailure, awaitsOtherMail: Bool)?) {
+        let verdicts: [Verdict] = refusals.map { .waits(Self.tried($0)) }
         if let outage { return (verdicts, (outage, false)) }
-        let hasOther = waiting.contains { $0.attempts == 0 && isForOther($0) }
-        let last = refusals.last { $0.failure.blamesMail ? !trustsReplies : !$0.mail.isSetAside }
+        let last = refusals.last { $0.failure.blamesMail || !$0.mail.isSetAside }
+        let hasOther = waiting.contains(where: isUnrelated)
         return (verdicts, last.map { (SMTPFailure(.other, $0.failure.detail), !hasOther) })
+    }
+
+    /// Whether the content was refused for good, and no copy of it accepted.
+    private func blamesText(_ refusal: Refusal) -> Bool {
+        let (failure, news) = (refusal.failure, refusal.mail.news)
+        return failure.cause == .content && failure.isPermanent && news != nil && !accepted.contains(news)
+    }
+
+    /// The other copies of a refused text would pause the queue again.
+    private mutating func setAsideWithCopies(_ refusal: Refusal) -> [Verdict] {
+        guard blamesText(refusal) else { return [setAside(refusal)] }
+        let isCopy = { (mail: QueuedMail) in !mail.isSetAside && mail.isCopy(of: refusal.mail) }
+        let copies = waiting.filter(isCopy).map { Refusal(mail: $0, failure: refusal.failure, address: "") }
+        waiting.removeAll(where: isCopy)
+        return ([refusal] + copies).map { setAside($0) }
     }
 
     private static func tried(_ refusal: Refusal) -> QueuedMail {
@@ -186,9 +248,15 @@ struct MailRound {
     private mutating func setAside(_ refusal: Refusal) -> Verdict {
         var mail = Self.tried(refusal)
         if mail.isSetAside, now > mail.time + .days(BlogLimits.mailDays) { return .ends(refusal, isAddressDead: false) }
+        if !mail.isSetAside, mail.isCancellation || !suspects.contains(mail.name) { needsEarlyRetry = true }
         if refusal.failure.cause == .recipient { suspects.insert(mail.name) }
         // The attempts during a pause were not its fault.
         if !mail.isSetAside { (mail.isSetAside, mail.attempts) = (true, 1) }
         return .waits(mail)
     }
+}
+
+extension QueuedMail {
+    /// Whether both mails tell of the same news.
+    fileprivate func isCopy(of other: QueuedMail) -> Bool { news != nil && news == other.news }
 }

@@ -30,7 +30,7 @@ struct MailSender: BlogService {
     private static let roundLength = 10
     /// The probes that are left out after a wrong password. Servers ban clients for five in ten minutes.
     private static let skippedProbes = 3
-    /// How often a reply may end mails without proof. Otherwise a wrong server would unconfirm all addresses, one by one.
+    /// How often a reply may end mails although no later one was accepted. Otherwise a wrong server would unconfirm all addresses, one by one.
     private static let trust = MailQueue.Quota(kind: "unproven refusal", mails: 3, period: .days(1))
 
     let database: BlogDatabase
@@ -44,7 +44,7 @@ struct MailSender: BlogService {
     /// The pause that this server wrote last. Others get the first turn to probe, because only this one may be cut off.
     private var ownPause: MailPause?
     /// The turns of the mails that were set aside: how many have failed in a row, and when the next one is.
-    private var retries = (failures: 0, due: WallTime.epoch)
+    var retries = (failures: 0, due: WallTime.epoch)
 
     /// - Parameter scope: returns nil while nothing may be sent.
     init(collector: NewsCollector, delivery: MailDelivery, scope: @escaping @Sendable () async -> Scope?) {
@@ -69,12 +69,16 @@ struct MailSender: BlogService {
     }
 
     private mutating func sendAll(_ claim: Claim) async throws {
-        var isRested = true
-        while var work = try await dueWork(isRested: exchange(&isRested, with: false)) {
+        var previous: MailRound?
+        while var work = try await dueWork(isRested: previous == nil) {
+            if let previous { work.round.follow(previous) }
             let isEmpty = work.round.count == 0
             let hasSent = try await send(&work, claim)
+            try await tryOwnAddress(&work)
             if let isAccepted = work.round.isRetryAccepted { noteRetry(isAccepted: isAccepted) }
+            if work.round.needsEarlyRetry { retries = (0, clock.now) }
             guard try await finish(work, isProbeNeeded: isEmpty), hasSent else { return }
+            previous = work.round
         }
     }
 
@@ -161,14 +165,26 @@ struct MailSender: BlogService {
         return try await queue.mails(QueuedMail.waiting(), .local).contains { !work.accountMails.contains($0.number) }
     }
 
+    /// Finds out whether the mail server refuses only the round's last recipients, or all.
+    private mutating func tryOwnAddress(_ work: inout Work) async throws {
+        guard work.round.needsOwnAddress, !Task.isCancelled else { return }
+        // Some providers allow only one connection.
+        await close()
+        let settings = MailSettings(work.settings.tuple.fields, try await database.mailSeal())
+        guard await transport.takesOwnAddress(settings.server, try MailAddress(entered: settings.sender)) else {
+            return
+        }
+        let trust = work.round.hasUnprovenBlame ? try await queue.steps(toUse: Self.trust, of: "") : nil
+        if let trust { try await database.commit(BlogTransaction(trust)) }
+        try await delivery.record(work.round.noteOwnAddress(trustingReplies: trust != nil))
+    }
+
     /// Records the round's last verdicts, and pauses the queue if the mail server is at fault.
     /// - Parameter isProbeNeeded: whether only a login can show that a pause is over, because no mail waits.
     /// - Returns: false if it has paused the queue.
     private mutating func finish(_ work: Work, isProbeNeeded: Bool) async throws -> Bool {
         try Task.checkCancellation()
-        let trust = work.round.hasUnprovenBlame ? try await queue.steps(toUse: Self.trust, of: "") : nil
-        if let trust { try await database.commit(BlogTransaction(trust)) }
-        let end = work.round.end(trustingReplies: trust != nil)
+        let end = work.round.end()
         var trouble = end.pause
         try await delivery.record(end.verdicts)
         if isProbeNeeded, work.pause != nil {

@@ -10,6 +10,10 @@ package struct MailTransport: Sendable {
     package var check: @Sendable (SMTPServer, MailAddress) async -> SMTPFailure? = {
         await SMTPConnection(to: $0).check(sender: $1, within: .seconds(15))
     }
+    /// Whether the mail server would take a mail from this sender to itself.
+    package var takesOwnAddress: @Sendable (SMTPServer, MailAddress) async -> Bool = {
+        await SMTPConnection(to: $0).check(sender: $1, asRecipient: true, within: .seconds(15)) == nil
+    }
     /// The time between two looks at the queue.
     package var interval = Duration.seconds(1)
     /// The times between attempts during a pause. The last one repeats.
