@@ -59,6 +59,12 @@ package struct SMTPFailure: Error, Equatable, Sendable {
     /// other domains.
     package var mayBlameAddress: Bool { cause == .recipient && !Self.status(in: detail).dropFirst().hasPrefix(".7.") }
 
+    /// Whether the server has refused the content for good, and its status names nothing but the content or a policy.
+    package var mayBlameText: Bool {
+        let subject = Self.status(in: detail).dropFirst()
+        return cause == .content && isPermanent && (subject.isEmpty || [".6.", ".7."].contains(subject.prefix(3)))
+    }
+
     /// Whether the address is dead if the server repeats this reply while it takes other mail. The code 552 means a full mailbox.
     package var suggestsDeadAddress: Bool { mayBlameAddress && isPermanent && !detail.hasPrefix("552") }
 }

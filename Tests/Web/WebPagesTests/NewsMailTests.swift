@@ -114,7 +114,7 @@ struct NewsMailTests {
     func refused(failure: SMTPFailure) async throws {
         try await use { site, blog, ada in
             let id = try await event("Rehearsal", site)
-            let (path, line) = (PagePath.post(id, by: "ada"), "Mails that could not be sent: 1.")
+            let (path, line) = (PagePath.post(id, by: "ada"), "Mails that could not be sent so far: 1.")
             _ = try await site.mails(until: "Rehearsal")
             #expect(try await !site.ada.get(path).body.contains(line))
             site.outbox.failures.withLock { $0 = Array(repeating: failure, count: 10_000) }

@@ -89,7 +89,9 @@ struct ThreadPages: PageArea {
         }
         if count.refused > 0 {
             sentences.append(
-                say("Mails that could not be sent: \(say.number(count.refused)). An admin can see whose they are."))
+                say(
+                    "Mails that could not be sent so far: \(say.number(count.refused)). An admin can see whose they are."
+                ))
         }
         return sentences.joined(separator: " ")
     }

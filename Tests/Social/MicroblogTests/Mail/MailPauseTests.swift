@@ -98,15 +98,31 @@ struct MailPauseTests {
         }
     }
 
-    @Test("five people pauses the queue, although it takes its own address")
+    @Test("a second person pauses the queue, although it takes its own address")
     func onlyOwnDomain() async throws {
         try await TestPostOffice.use { office, _ in
             office.refusal.withLock { $0 = { $0.to == "club" ? nil : SMTPFailure(.recipient, "550 no relay") } }
-            for number in 1...5 {
+            for number in 1...2 {
                 try await office.queueMail(to: AccountName("m\(number)"))
                 try await office.mails()
-                #expect(try await (office.queue.pause() != nil) == (number == 5))
+                #expect(try await (office.queue.pause() != nil) == (number == 2))
             }
+        }
+    }
+
+    @Test(
+        "a small group loses no mail, although it takes its own address",
+        arguments: [
+            SMTPFailure(.recipient, "550 no relay"), SMTPFailure(.deadAddress, "550 5.2.1 no outside addresses"),
+        ])
+    func smallGroup(failure: SMTPFailure) async throws {
+        try await TestPostOffice.use { office, choir in
+            office.refusal.withLock { $0 = { $0.to == "club" ? nil : failure } }
+            try await office.blog.events.setCancelled(true, choir.id, as: choir.bob)
+            #expect(try await office.mails().isEmpty)
+            #expect(try await office.queue.pause() != nil)
+            office.refusal.withLock { $0 = { _ in nil } }
+            #expect(try await office.mails(after: .minutes(1)).count == 2)
         }
     }
 
@@ -117,11 +133,12 @@ struct MailPauseTests {
             office.refusal.withLock { $0 = { $0.to == "carol" ? full : nil } }
             try await office.post("Early", as: choir.bob)
             for _ in 0..<12 { try await office.mails(after: .minutes(16)) }
-            office.refusal.withLock {
-                $0 = { $0.to == "club" ? nil : $0.to == "carol" ? full : SMTPFailure(.recipient, "451 4.3.0 later") }
-            }
+            let later = SMTPFailure(.recipient, "451 4.3.0 later")
+            office.refusal.withLock { $0 = { ["carol": full, "mallory": later][$0.to] } }
             try await office.blog.events.setCancelled(true, choir.id, as: choir.bob)
-            #expect(try await office.mails().isEmpty)
+            try await office.queueMail(to: "bob")
+            #expect(try await office.mails().map(\.to) == ["bob"])
+            #expect(try await office.queue.pause() == nil)
             office.refusal.withLock { $0 = { $0.to == "carol" ? full : nil } }
             #expect(try await office.mails(after: .seconds(30)).map(\.to) == ["mallory"])
         }

@@ -1,5 +1,6 @@
 import ByteCoding
 import SMTP
+import TestIDs
 import Testing
 import TupleSpace
 
@@ -74,6 +75,26 @@ struct MailRoundTests {
         #expect(result.sent.count == 20 && result.ended.count >= 5)
     }
 
+    @Test(
+        "sets the copies of a text aside only if the reply may concern the text, and never a cancellation's",
+        arguments: [("554 5.7.1 spam", false, 3), ("550 5.4.5 over the limit", false, 1), ("554 5.7.1 spam", true, 1)])
+    func copies(reply: String, isCancellation: Bool, setAside: Int) throws {
+        let mails = (0..<4 as Range<UInt64>).map { number in
+            var mail = QueuedMail(
+                name: AccountName("m\(number)"), number: number, address: "", subject: "",
+                time: .epoch + .seconds(number))
+            (mail.news, mail.isCancellation) =
+                number < 3 ? (NotificationID(TupleID(1)), isCancellation) : (NotificationID(TupleID(2)), false)
+            return mail
+        }
+        var round = MailRound(mails, isPaused: false, retries: false, isRested: true, at: .epoch)
+        let first = try #require(round.next().first)
+        _ = round.note(.init(mail: first, failure: SMTPFailure(.content, reply), address: ""))
+        let other = try #require(round.next().first)
+        #expect(other.number == 3)
+        #expect(round.noteAcceptance(of: other).count == setAside)
+    }
+
     @Test("sends the good mails at once, although every second address is deferred") func deferred() {
         #expect(
             run(12, rounds: 1) { mail, _ in mail.number / 3 % 2 == 0 ? SMTPFailure(.recipient, "450 later") : nil }.sent
@@ -81,7 +102,7 @@ struct MailRoundTests {
     }
 
     @Test(
-        "believes a few replies that blame their mails, but no server that blames all", arguments: [(4, 4), (30, 0)],
+        "believes one reply that blames its mail, but no server that blames all", arguments: [(1, 1), (2, 0), (30, 0)],
         [SMTPFailure.Cause.deadAddress, .refused])
     func blame(mails: (count: Int, ended: Int), cause: SMTPFailure.Cause) {
         #expect(

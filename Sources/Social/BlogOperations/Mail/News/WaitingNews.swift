@@ -44,7 +44,8 @@ package final class WaitingNews: BlogService {
             event != nil ? $0.event == event : isCovered(id, by: $0)
         }
         var names = Set(mails.map(\.name))
-        var refused = Set(mails.filter(\.isSetAside).map(\.name))
+        let isPaused = try await queue.pause() != nil
+        var refused = Set(mails.filter { $0.isSetAside && !isPaused }.map(\.name))
         if event != nil {
             let failed = try await queue.mails(QueuedMail.failed(), .local)
             refused.formUnion(failed.filter { $0.event == event && $0.time >= clock.time(of: newest) }.map(\.name))
@@ -58,7 +59,7 @@ package final class WaitingNews: BlogService {
         }
         guard !names.isEmpty || !refused.isEmpty else { return nil }
         return Count(
-            people: names.subtracting(refused).count, refused: refused.count, isPaused: try await queue.pause() != nil)
+            people: names.subtracting(refused).count, refused: refused.count, isPaused: isPaused)
     }
 
     private func item(_ post: TupleID, of name: AccountName) -> MailedNews.Item? {

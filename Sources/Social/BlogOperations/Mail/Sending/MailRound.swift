@@ -199,10 +199,11 @@ struct MailRound {
     /// Whether mails would end although no later one was accepted.
     var hasUnprovenBlame: Bool { refusals.contains(where: \.failure.blamesMail) }
 
-    /// A server may take its own addresses and no others. So too many refused people pause the queue in any case.
+    /// A server may take its own addresses and no others. So several refused people pause the queue, unless mail has just been accepted.
     private func mayConcernAddress(_ refusal: Refusal) -> Bool {
-        refusal.failure.blamesMail
-            || refusal.failure.mayBlameAddress && suspects.union(refusals.map(\.mail.name)).count < Self.mostRefusals
+        let people = Set(refusals.map(\.mail.name)).union(refusal.failure.blamesMail ? [] : suspects)
+        guard people.count < (accepted.isEmpty ? 2 : Self.mostRefusals) else { return false }
+        return refusal.failure.blamesMail || refusal.failure.mayBlameAddress
     }
 
     /// The mail server would take a mail to the site's own address, so it does not refuse all recipients.
@@ -224,10 +225,10 @@ struct MailRound {
         return (verdicts, last.map { (SMTPFailure(.other, $0.failure.detail), !hasOther) })
     }
 
-    /// Whether the content was refused for good, and no copy of it accepted.
+    /// Whether the text may be at fault, because no copy of it was accepted. Cancellations keep their place and rather pause the queue.
     private func blamesText(_ refusal: Refusal) -> Bool {
-        let (failure, news) = (refusal.failure, refusal.mail.news)
-        return failure.cause == .content && failure.isPermanent && news != nil && !accepted.contains(news)
+        let mail = refusal.mail
+        return refusal.failure.mayBlameText && mail.news != nil && !mail.isCancellation && !accepted.contains(mail.news)
     }
 
     /// The other copies of a refused text would pause the queue again.
