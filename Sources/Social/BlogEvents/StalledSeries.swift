@@ -45,8 +45,10 @@ package final class StalledSeries {
         }
     }
 
-    /// `HiddenEvents` tells of the events that a suspension or a group's deletion hides.
+    /// `HiddenEvents` tells of the events that a suspension or a group's deletion hides. If the author was the only owner,
+    /// the notice must wait until the group has passed to somebody else.
     private static func isStalled(_ id: TupleID, _ plan: EventPlan, _ state: BlogIndex.State) -> Bool {
         plan.occasion.isWeekly && !state.events.willRepeat(id) && !state.events.isHidden(id)
+            && !state.events.organizers(of: id).isEmpty
     }
 }

@@ -109,6 +109,24 @@ struct TermTests {
         }
     }
 
+    @Test("The heir of a group hears of a series that has stalled while the group had no owner")
+    func stalledWithoutOwner() async throws {
+        try await TestRehearsal.use { (club) async throws in
+            let blog = club.blog
+            for name in ["carol", "bob"] as [AccountName] {
+                try await blog.accounts.formerMembers.markAsLeft(name, by: .operator("a test"))
+            }
+            for _ in 0..<2 {
+                try await blog.database.catchUp(.linearizable)
+                let job = StalledSeries(posts: blog.posts)
+                if job.search() { try await job.tell(blog.database.permit()) }
+                try await blog.groups.departures.settle()
+            }
+            try await blog.database.catchUp(.linearizable)
+            #expect(club.toldOfEnd.contains("mallory"))
+        }
+    }
+
     @Test("Days off outlast a new usual time")
     func newUsualTime() async throws {
         try await TestRehearsal.use { (club) async throws in
