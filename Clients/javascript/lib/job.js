@@ -129,3 +129,10 @@ export function checkedResult(returned) {
     if (size > MOST_BYTES) throw new RangeError(`a job's result has at most ${MOST_BYTES} bytes, not ${size}: store it elsewhere, and return its name`);
     return checkedText(result, "the job's result");
 }
+
+/**
+ * Whether the steps of a `finish` write to the queue's results. Programs of earlier releases store their results that way, and an empty one would hide them.
+ * @param {readonly import("./transactions.js").Step[]} steps
+ * @param {string} queue
+ */
+export const writesResult = (steps, queue) => steps.some(({ write }) => (write?.space?.name ?? write?.space) === `${queue} results`);

@@ -1,6 +1,6 @@
 /* oxlint-disable unicorn/no-thenable -- an option of jobs */
 import { StarlingError } from "../errors.js";
-import { PRIORITIES } from "../job.js";
+import { PRIORITIES, writesResult } from "../job.js";
 import { runSchedule } from "./managing.js";
 import { DAY, isPlain, StoredQueue } from "./stored-queue.js";
 
@@ -96,7 +96,7 @@ const begin = (queue, { entry, tuple, text, priority, options }, { worker, concu
 };
 
 /** @type {Rule} */
-const finish = (queue, { tuple, priority, options }, { steps, result = steps ? undefined : "", keep = 7 * DAY }) => {
+const finish = (queue, { tuple, priority, options }, { steps, result = writesResult(steps ?? [], queue.name) ? undefined : "", keep = 7 * DAY }) => {
     const { unique: _unique, first: _first, id = `${tuple}`, then: [next, ...then] = [], ...inherited } = options;
     const isDuplicate = result !== undefined && queue.first("results", id, null);
     // Only the steps can be refused, so they come first.
