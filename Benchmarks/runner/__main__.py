@@ -15,17 +15,14 @@ from typing import Never
 import costly
 import delayed
 import failover
-import first_clients
 import groups
 import idle
 import large
 import live
 import machine
-import microblog
 import mix
 import open_pages
 import options as command_line
-import pages
 import paired
 import pictures
 import prices
@@ -35,17 +32,15 @@ import readers
 import report
 import requirements
 import restore
-import search
 import storage
 import storage_options
 import timelines
-import tuplespace
 import video
 import waiting
 import work_queue
 import workers
 from failure import Failure, Misuse
-from matrix import Matrix, Peer, ratios, summarize
+from matrix import Matrix, Peer, ratios
 from peer_bare import Bare
 from peer_etcd import EncryptedEtcd, Etcd
 from peer_nats import NATS
@@ -82,14 +77,12 @@ def measure(options: argparse.Namespace, processes: Processes, work: Path) -> Ma
     for peer in peers:
         versions.update(peer.versions())
     return {
-        "title": title(options),
         "what": options.what or "-".join(options.only),
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
         "machine": described,
         "versions": versions,
         "encrypted": options.curve == "yes",
-        "note": getattr(options, "note", ""),
         "size": options.size,
         "repeats": matrix.repeats,
         "runs": matrix.runs,
@@ -97,22 +90,13 @@ def measure(options: argparse.Namespace, processes: Processes, work: Path) -> Ma
     }
 
 
-def title(options: argparse.Namespace) -> str:
-    what = "Writes and reads" if len(options.operations) > 1 else f"{options.operations[0].capitalize()}s"
-    return f"{what}: {', '.join(options.only)}"
-
-
 def conclude(options: argparse.Namespace, run: MatrixPage) -> int:
-    """Says where the page is and how Starling compares; returns the exit status."""
-    rows = ratios(run["runs"])
-    for operation, window, other, ratio in rows:
-        say(f"{operation:5} {window.sessions:4} sessions  starling / {other:5} {ratio:8.2f}")
-    if report.disturbed(summarize(run["runs"])):
-        say("warning: something else used the machine meanwhile (others): measure again when it is idle")
+    """Says how Starling compares, and returns the exit status."""
+    say("\n".join(report.matrix_tables(run)))
     say(f"written: {report.write(run, options.out)}")
     missed: list[str] = []
     if options.require:
-        missed = requirements.misses(options.require, rows, run["encrypted"], options.operations)
+        missed = requirements.misses(options.require, ratios(run["runs"]), run["encrypted"], options.operations)
     for sentence in missed:
         print(f"requirement missed: {sentence}", file=sys.stderr)
     return 1 if missed else 0
@@ -128,21 +112,15 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "publish": (publish.parse, publish.run),
     "storage": (storage_options.parse, storage.run),
     "paired": (paired.parse, paired.run),
-    "transports": (paired.parse_transports, paired.run),
     "failover": (failover.parse, failover.run),
-    "tuplespace": (tuplespace.parse, tuplespace.run),
-    "first-clients": (first_clients.parse, first_clients.run),
-    "microblog": (microblog.parse, microblog.run),
     "live": (live.parse, live.run),
     "open-pages": (open_pages.parse, open_pages.run),
     "mix": (mix.parse, mix.run),
     "large": (large.parse, large.run),
     "restore": (restore.parse, restore.run),
-    "pages": (pages.parse, pages.run),
     "readers": (readers.parse, readers.run),
     "timelines": (timelines.parse, timelines.run),
     "groups": (groups.parse, groups.run),
-    "search": (search.parse, search.run),
     "idle": (idle.parse, idle.run),
     "profiles": (profiles.parse, profiles.run),
     "pictures": (pictures.parse, pictures.run),

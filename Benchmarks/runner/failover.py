@@ -4,22 +4,22 @@ import argparse
 import bisect
 import datetime
 import shlex
-import statistics
 import subprocess
 import sys
 import time
 from collections.abc import Sequence
 from itertools import pairwise
 from pathlib import Path
+from typing import TypedDict
 
 import machine
+import report
 from cluster import Cluster
-from failover_plot import Event, Page, plot
 from failure import Failure
 from options import add_usual, positive
 from peer_starling import Starling
 from processes import Processes, Say
-from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
+from report import Figure, exit_status, figures_table, missed_rows
 from servers import NAMES
 
 DESCRIPTION = """Measures how long writers wait: after kill -9 of the leader, during a planned hand-over of leadership, and
@@ -28,6 +28,16 @@ server by itself. Takes about five minutes."""
 SETTLE = 0.5  # seconds of undisturbed writing before each event
 WINDOW = 1.5  # seconds from an event in which a pause counts as its
 Span = tuple[float, float]  # when an event began and ended
+
+
+class Event(TypedDict):
+    seconds: float  # the longest pause
+    failed: int
+
+
+class Page(report.Page):
+    writes: int
+    results: dict[str, list[Event]]
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -162,7 +172,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "restart": [{"seconds": writes.pause(a, b), "failed": writes.failures(a, b)} for a, b in restarts],
     }
     page: Page = {
-        "title": "Failover",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -171,7 +180,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "writes": len(writes.done),
         "results": results,
     }
-    say(f"written: {write_files(page, options.out, lambda image: markdown(page, image), plot(page))}")
+    say("\n".join(figures_table(figures(page))))
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(misses(page), options.require)
 
 
@@ -210,44 +220,3 @@ def figures(page: Page) -> list[Figure]:
 
 def misses(page: Page) -> list[str]:
     return missed_rows(figures(page))
-
-
-NAMES_OF = {"kill": "kill -9 of the leader", "transfer": "planned transfer", "restart": "rolling restart of all three"}
-
-
-def markdown(page: Page, image: str) -> str:
-    rows = []
-    for kind, events in page["results"].items():
-        seconds = sorted(1000 * event["seconds"] for event in events)
-        rows.append(
-            (
-                NAMES_OF[kind],
-                str(len(events)),
-                f"{seconds[0]:.0f}",
-                f"{statistics.median(seconds):.0f}",
-                f"{seconds[max(0, round(0.98 * len(seconds)) - 1)]:.0f}",
-                f"{seconds[-1]:.0f}",
-                str(sum(event["failed"] for event in events)),
-            )
-        )
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. How to read this: docs/benchmarks/README.md.",
-            "",
-            *figures_table(figures(page)),
-            "",
-            f"![Pauses]({image})",
-            "",
-            "Eight writers write without pause through `StarlingClient`, which goes to another server by itself and repeats what it "
-            f"does not know to be done; {page['writes']:,} writes in all. What counts is the longest time between two acknowledgements "
-            "of any "
-            "writers: within a second and a half from a *kill*, during a *transfer* (`starling cluster transfer`), and during a *rolling "
-            "restart* (SIGTERM, start, ready, the next). A request *failed* if its writer was told so.",
-            "",
-            *table(("what", "times", "least, ms", "median, ms", "98th of 100, ms", "most, ms", "failed requests"), rows),
-            "",
-            *footer(page),
-        ]
-    )

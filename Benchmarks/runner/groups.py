@@ -12,13 +12,12 @@ from http import HTTPStatus
 from http.client import HTTPConnection
 from pathlib import Path
 
-import bars
 import machine
 import report
 import timelines
 from club import cancellation
 from failure import Failure
-from group_site import AUTHORS, FOLLOWS, LONER, MEMBER, OWNER, GroupSite
+from group_site import AUTHORS, LONER, MEMBER, OWNER, GroupSite
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say
@@ -139,7 +138,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     say(f"cancelling an event of {MEMBERS:,} members, and killing the leader")
     cancelled = cancellation.measure(Program(options.starling, work / "club"), MEMBERS, CANCELLATION_SECONDS)
     page: Page = {
-        "title": "Groups",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -152,33 +150,5 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     rows = figures(costs, entries, cancelled)
     for what, measured, asked, _ in rows:
         say(f"{what:36} {measured}; asked: {asked}")
-    say(f"written: {write(page, options.out)}")
+    say(f"written: {report.write(page, options.out)}")
     return report.exit_status(report.missed_rows(rows), options.require)
-
-
-def markdown(page: Page, image: str) -> str:
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. The processor time of all three servers for one request, with groups and without. A post notifies "
-            f"{MEMBERS:,} members of a group, or as many followers. Both readers of Home follow {FOLLOWS} people. One is also in {GROUPS} "
-            "groups, whose posts fill half of the page, and has 200 unread notifications of them. "
-            "The ratio is the median of the pairs' ratios. The leader is killed just after the cancellation.",
-            "",
-            *report.figures_table(figures(page["costs"], page["entries"], page["cancellation"])),
-            "",
-            f"![Microseconds for a request]({image})",
-            "",
-            *report.footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    rows = [
-        (what, side, statistics.median(values), min(values), max(values))
-        for what, sides in page["costs"].items()
-        for side, values in sides.items()
-    ]
-    return report.write_files(page, directory, partial(markdown, page), bars.plot(f"Groups, {page['date']}", "µs", rows))

@@ -11,7 +11,6 @@ import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-import bars
 import machine
 import report
 from cluster import Cluster
@@ -21,13 +20,14 @@ from options import add_usual, positive
 from paired import fingerprint
 from peer_etcd import Etcd
 from processes import Process, Processes, Say
-from report import exit_status, footer, table, write_files
+from report import exit_status, table
 
 DESCRIPTION = """Starts three servers with accounts and open pages, and measures the processor time and the wake-ups of their threads while
 nobody does anything. Three servers of etcd, without TLS or clients, are measured in the same seconds, and so is the program in --before.
 Takes a minute."""
 BEFORE, AFTER, ETCD = "before", "after", "etcd"
 ALL = "all threads"
+HEAD = ("threads", "% of a core before", "wake-ups a second before", "% of a core after", "wake-ups after")
 
 Thread = tuple[str, int, int]  # name, nanoseconds on a core, how often it has slept
 Use = dict[str, tuple[float, float]]  # by thread name: percent of a core, wake-ups a second
@@ -138,7 +138,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     for side in sides.values():
         side.close()
     page: Page = {
-        "title": "Three idle servers",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -148,7 +147,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "uses": uses,
         "versions": {name: fingerprint(program) for name, program in programs.items()} | {ETCD: etcd.version()},
     }
-    say(f"written: {write(page, options.out)}")
+    say("\n".join(table(HEAD, rows(page))))
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(missed(page), options.require)
 
 
@@ -171,32 +171,3 @@ def rows(page: Page) -> Iterator[tuple[str, ...]]:
         cells = [found[name].get(thread_name, (0.0, 0.0)) if name in found else None for name in (BEFORE, AFTER)]
         if any(cell and (cell[0] >= 0.005 or cell[1] >= 0.1) for cell in cells):
             yield thread_name, *(text for cell in cells for text in ((f"{cell[0]:.2f}", f"{cell[1]:,.1f}") if cell else ("", "")))
-
-
-def markdown(page: Page, image: str) -> str:
-    head = ("threads", "% of a core before", "wake-ups a second before", "% of a core after", "wake-ups after")
-    percent, wakeups = medians(page["uses"][ETCD])[ALL]
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. Three servers with an account and {page['pages']} open pages each, while nobody does anything: sums of all "
-            f"three. Medians of {len(page['uses'][AFTER])} measurements of {page['seconds']:g} seconds.",
-            "",
-            *table(head, rows(page)),
-            "",
-            f"Three servers of etcd use {percent:.2f} % of a core, with {wakeups:,.0f} wake-ups a second.",
-            "",
-            f"![Percent of a core]({image})",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    bar_rows = []
-    for name, uses in page["uses"].items():
-        values = [one[ALL][0] for one in uses]
-        bar_rows.append((ALL, name, statistics.median(values), min(values), max(values)))
-    return write_files(page, directory, lambda name: markdown(page, name), bars.plot("Three idle servers", "percent of a core", bar_rows))

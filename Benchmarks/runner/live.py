@@ -9,7 +9,6 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-import bars
 import machine
 import report
 from cluster import Cluster
@@ -130,16 +129,6 @@ def table(rounds: Sequence[Round]) -> list[str]:
     return report.table(list(cells), [[cell.format(**one, each=member_microseconds(one)) for cell in cells.values()] for one in rounds])
 
 
-def write(page: Page, directory: str) -> Path:
-    rounds, before = (sorted(some, key=lambda one: one["members"]) for some in (page["rounds"], page["rounds_before"]))
-    lines = [f"# {page['title']}", "", f"{page['date']}. {verdict(rounds)}", "", *table(rounds), ""]
-    if before:
-        lines += [comparison(rounds, before), "", *table(before), ""]
-    rows = [(f"{one['members']:,} members", "p99", one["p99"], one["median"], one["p99"]) for one in rounds]
-    image = bars.plot(f"{page['title']}, {page['date']}", "ms", rows)
-    return report.write_files(page, directory, lambda name: "\n".join([*lines, f"![p99]({name})", "", *report.footer(page)]), image)
-
-
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     def start(name: str, program: str) -> LiveSite:
         say(f"starting {program}")
@@ -159,7 +148,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if before:
         say(comparison(rounds, before))
     page: Page = {
-        "title": "A club's site in use" if options.club else "A site in use",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -168,7 +156,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "rounds": rounds,
         "rounds_before": before,
     }
-    say(f"written: {write(page, options.out)}")
+    say(f"written: {report.write(page, options.out)}")
     if options.profile:
         size = options.profile_members or carried(rounds) or rounds[-1]["members"]
         say(table([measure(site, size, options.seconds, lambda: sampling(site.cluster, options.profile))])[-1])

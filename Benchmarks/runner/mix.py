@@ -14,19 +14,17 @@ from functools import partial
 from pathlib import Path
 from typing import TypedDict
 
-import bars
 import machine
 import mix_site
 import report
 from cluster import Cluster, Requests
 from failure import Failure
 from mix_site import Site
-from mix_steps import PEOPLE, RICH_SHARES, SHARES, STEPS, TEXT, Step, accounts, block, blocks, elsewhere, rich_block, with_pictures
+from mix_steps import PEOPLE, STEPS, Step, accounts, block, blocks, elsewhere, rich_block, with_pictures
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say
 from processes import http as get
-from report import footer, table, write_files
 from servers import NAMES
 from storage_restart import WRITE
 
@@ -72,9 +70,6 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     remote = ELSEWHERE if options.plain else RICH_ELSEWHERE
     options.posts = options.posts or (remote if options.elsewhere else 1_000_000)
     return options
-
-
-# ---- The servers
 
 
 def fill_elsewhere(cluster: Cluster, posts: int, plain: bool, prefix: str = "") -> None:
@@ -266,7 +261,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         for what, figure in rows(results[name], options.posts):
             say(f"  {what:45} {figure}")
     page: Page = {
-        "title": "Posts with their usual details, answers and likes",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -276,11 +270,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "results": results,
         "versions": {name: fingerprint(program) for name, program in programs.items()},
     }
-    say(f"written: {write(page, options.out)}")
+    say(f"written: {report.write(page, options.out)}")
     return 0
-
-
-# ---- The page
 
 
 def rows(measured: Measured, posts: int) -> list[tuple[str, str]]:
@@ -291,33 +282,3 @@ def rows(measured: Measured, posts: int) -> list[tuple[str, str]]:
         ("all killed: until every page has all posts", f"{measured['restart']['all posts']:.1f} s"),
         ("snapshot", f"{measured['snapshot'] / 2**20:,.0f} MiB, {measured['snapshot'] / posts:,.0f} bytes a post"),
     ]
-
-
-def markdown(page: Page, image: str) -> str:
-    shares = ", ".join(f"{number} {kind}" for kind, number in (SHARES if page["plain"] else SHARES | RICH_SHARES).items())
-    columns = {name: dict(rows(measured, page["posts"])) for name, measured in page["results"].items()}
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. {page['posts']:,} posts of {TEXT} bytes, and for each {shares}.",
-            "Private memory of a server, without that of an empty one.",
-            "",
-            *table(("figure", *columns), [(what, *(column[what] for column in columns.values())) for what in next(iter(columns.values()))]),
-            "",
-            f"![Memory of a post]({image})",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    parts = [
-        (part, name, max(used, 1), max(used, 1), max(used, 1))
-        for part in next(iter(page["results"].values()))["memory"]
-        for name, measured in page["results"].items()
-        for used in [measured["memory"][part]]
-    ]
-    image = bars.plot(f"Memory of a post, {page['date']}", "bytes", parts)
-    return write_files(page, directory, lambda name: markdown(page, name), image)

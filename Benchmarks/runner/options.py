@@ -15,11 +15,9 @@ QUICK = {"seconds": 1.0, "repeats": 1, "limit": 5}
 FULL = {"seconds": 5.0, "repeats": 5, "limit": 30}
 OUT = ".build/benchmarks/reports"
 DESCRIPTION = """Measures Starling against etcd and against the bare loop, in turn, on this machine, with the same
-loads, and writes a page with a plot and the raw results. Needs Linux and Debian's packages, which it installs."""
+loads, and writes the results as JSON. Needs Linux and Debian's packages, which it installs."""
 
-OTHERS = """Other measurements: script/bench queue (a work queue, against etcd and NATS), tuplespace (in one process, against Ruby's Rinda),
-waiting (what those cost who wait for something else), storage (large states and long logs), failover, transports, paired (two programs
-against each other); each has its own --help."""
+OTHERS = "The first lines of script/bench list the other measurements. Each has its own --help."
 
 Number = TypeVar("Number", int, float)
 
@@ -41,9 +39,9 @@ def page_name(text: str) -> str:
 
 
 def add_usual(add: Callable[..., argparse.Action], what: str) -> None:
-    """Where the page goes, and which program is measured."""
-    add("--out", default=OUT, help=f"where the page goes ({OUT})")
-    add("--what", type=page_name, default=what, help=f"name of the page after its date ({what})")
+    """Where the report goes, and which program is measured."""
+    add("--out", default=OUT, help=f"where the JSON report goes ({OUT})")
+    add("--what", type=page_name, default=what, help=f"name of the report after its date ({what})")
     add_program(add)
 
 
@@ -76,7 +74,7 @@ def positive(kind: Callable[[str], Number]) -> Callable[[str], Number]:
 def add_common(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
     add("--curve", choices=("yes", "no"), default="yes", help="encrypt Starling and the bare loop (yes)")
-    add("--out", default=OUT, help=f"where the page goes ({OUT})")
+    add("--out", default=OUT, help=f"where the JSON report goes ({OUT})")
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
     add("--no-build", dest="build", action="store_false", help="do not build the release of Starling first")
     add("--keep", action="store_true", help="keep the servers' data and logs")
@@ -110,7 +108,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
         help="exit 1 when a ratio is below base (the default level), must or goal",
     )
     add("--limit", type=positive(float), help="minutes after which no further repetition starts (30; 5 with --quick)")
-    add("--what", type=page_name, help="name of the page after its date (the systems)")
+    add("--what", type=page_name, help="name of the report after its date (the systems)")
     add_common(parser)
     options = parser.parse_args(arguments)
     for name, value in (QUICK if options.quick else FULL).items():

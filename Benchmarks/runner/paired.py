@@ -1,5 +1,4 @@
-"""script/bench paired and transports: one program against another, as before and after a change, and one transport against
-the other."""
+"""script/bench paired: one program against another, as before and after a change."""
 
 import argparse
 import datetime
@@ -10,25 +9,41 @@ import statistics
 import sys
 from collections.abc import Sequence
 from pathlib import Path
+from typing import TypedDict
 
 import machine
+import report
 from failure import Failure
 from matrix import MEASURES, Matrix, Run, counted
 from options import OPERATIONS, OUT, names, page_name, positive, windows
-from paired_plot import Load, Page, Pairs, plot
 from peer_starling import Starling
 from processes import Processes, Say
-from report import footer, table, write_files
+from report import table
 
 SYSTEMS = ("before", "after")
-TRANSPORTS = ("zeromq", "http")
 DESCRIPTION = """Measures two programs of Starling against each other: in each repetition a fresh cluster of either,
 driven in turn with the same loads, now the one first and now the other. What counts is the median of the repetitions'
 ratios. Takes about a quarter of an hour."""
 
-TRANSPORTS_DESCRIPTION = """Measures servers that speak with each other over HTTP, with certificates, against servers that do over
-ZeroMQ, with CURVE: in each repetition a fresh cluster of either, driven in turn with the same loads. What counts is the median of
-the repetitions' ratios. Takes about ten minutes."""
+
+Load = tuple[str, int]  # operation, sessions
+
+
+class Pairs(TypedDict):
+    """The median of the pairs' ratios and what lies around it; the medians by system."""
+
+    ratio: float
+    lowest: float
+    highest: float
+    others: float
+    medians: dict[str, dict[str, float]]
+
+
+class Page(report.Page):
+    size: int
+    repeats: int
+    seconds: float
+    runs: list[Run]
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -36,32 +51,8 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add = parser.add_argument
     add("--before", required=True, metavar="PATH", help="the program that is compared with")
     add("--after", default=".build/release/starling", metavar="PATH", help="the program in question (.build/release/starling)")
-    add("--before-version", default="unknown", metavar="TEXT", help="what the page calls it, such as its commit")
-    add("--after-version", metavar="TEXT", help="what the page calls it (git describe)")
-    add_common(parser, "before-after")
-    options = parser.parse_args(arguments)
-    options.requests, options.limit = None, 1e6
-    options.systems, options.title, options.transports = SYSTEMS, "Before and after", {}
-    return options
-
-
-def parse_transports(arguments: Sequence[str]) -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="script/bench transports", description=TRANSPORTS_DESCRIPTION)
-    parser.add_argument(
-        "--program", default=".build/release/starling", metavar="PATH", help="the program in question (.build/release/starling)"
-    )
-    add_common(parser, "transports")
-    options = parser.parse_args(arguments)
-    options.requests, options.limit = None, 1e6
-    options.systems, options.title = TRANSPORTS, "ZeroMQ and HTTP between servers"
-    options.transports = {name: name for name in TRANSPORTS}
-    for name in TRANSPORTS:
-        setattr(options, name, options.program)
-    return options
-
-
-def add_common(parser: argparse.ArgumentParser, what: str) -> None:
-    add = parser.add_argument
+    add("--before-version", default="unknown", metavar="TEXT", help="what the report calls it, such as its commit")
+    add("--after-version", metavar="TEXT", help="what the report calls it (git describe)")
     add("--operations", type=names((*OPERATIONS, "queue")), default=OPERATIONS, metavar="OPS", help="some of write,read,queue (write,read)")
     add(
         "--windows",
@@ -75,9 +66,12 @@ def add_common(parser: argparse.ArgumentParser, what: str) -> None:
     add("--size", type=positive(int), default=256, help="bytes a write (256)")
     add("--curve", choices=("yes", "no"), default="yes", help="encrypt (yes)")
     add("--require", type=positive(float), metavar="RATIO", help="exit 1 when a median ratio is below this, as in 0.95")
-    add("--out", default=OUT, help=f"where the page goes ({OUT})")
-    add("--what", type=page_name, default=what, help=f"name of the page after its date ({what})")
+    add("--out", default=OUT, help=f"where the JSON report goes ({OUT})")
+    add("--what", type=page_name, default="before-after", help="name of the report after its date (before-after)")
     add("--keep", action="store_true", help="keep the servers' data and logs")
+    options = parser.parse_args(arguments)
+    options.requests, options.limit = None, 1e6
+    return options
 
 
 class Program(Starling):
@@ -86,7 +80,6 @@ class Program(Starling):
     def __init__(self, name: str, options: argparse.Namespace, processes: Processes, directory: Path) -> None:
         super().__init__(argparse.Namespace(**vars(options), starling=getattr(options, name)), processes, directory)
         self.name = name
-        self.transport = options.transports.get(name, "zeromq")
         if not os.access(self.program, os.X_OK):
             raise Failure(f"{self.program} is not a program")
 
@@ -97,8 +90,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     for repeat in range(options.repeats):
         runs += repetition(options, processes, work / str(repeat), repeat, say)
     page: Page = {
-        "title": options.title,
-        "systems": options.systems,
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -109,16 +100,11 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "seconds": options.seconds,
         "runs": runs,
     }
-    summary = summarize(runs, options.systems)
-    first, second = options.systems
-    for (operation, sessions), values in summary.items():
-        say(
-            f"{operation:5} {sessions:4} sessions  {second} / {first} {values['ratio']:.3f}  "
-            f"({values['lowest']:.3f}-{values['highest']:.3f})"
-        )
-    say(f"written: {write(page, options.out)}")
+    summary = summarize(runs)
+    say("\n".join(comparison(summary)))
+    say(f"written: {report.write(page, options.out)}")
     missed = [
-        f"{operation}s at {counted(sessions, 'session')}: {values['ratio']:.3f} of {first}, {options.require:g} is required"
+        f"{operation}s at {counted(sessions, 'session')}: {values['ratio']:.3f} of before, {options.require:g} is required"
         for (operation, sessions), values in summary.items()
         if options.require and values["ratio"] < options.require
     ]
@@ -128,8 +114,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
 
 
 def versions(options: argparse.Namespace, processes: Processes) -> dict[str, str]:
-    if options.transports:
-        return {"starling": f"{processes.run(['git', 'describe', '--always', '--dirty'], 10).strip()}, {fingerprint(options.program)}"}
     after = options.after_version or processes.run(["git", "describe", "--always", "--dirty"], 10).strip()
     return {"before": f"{options.before_version}, {fingerprint(options.before)}", "after": f"{after}, {fingerprint(options.after)}"}
 
@@ -141,7 +125,7 @@ def fingerprint(path: str) -> str:
 
 def repetition(options: argparse.Namespace, processes: Processes, work: Path, repeat: int, say: Say) -> list[Run]:
     """One pair of runs of every load. The order of the two programs changes from repetition to repetition."""
-    order = options.systems if repeat % 2 == 0 else tuple(reversed(options.systems))
+    order = SYSTEMS if repeat % 2 == 0 else tuple(reversed(SYSTEMS))
     say(f"repetition {repeat + 1} of {options.repeats}: {order[0]} first")
     peers: list[Program] = []
     for name in order:
@@ -156,9 +140,9 @@ def repetition(options: argparse.Namespace, processes: Processes, work: Path, re
     return [{**run, "repeat": repeat} for run in matrix.runs]
 
 
-def summarize(runs: Sequence[Run], systems: Sequence[str] = SYSTEMS) -> dict[Load, Pairs]:
+def summarize(runs: Sequence[Run]) -> dict[Load, Pairs]:
     """By (operation, sessions): the median of the ratios of each pair, and the medians of the rates and p99."""
-    first, second = systems
+    first, second = SYSTEMS
     summary: dict[Load, Pairs] = {}
     for load in dict.fromkeys((run["operation"], run["sessions"]) for run in runs):
         chosen = [run for run in runs if (run["operation"], run["sessions"]) == load]
@@ -168,23 +152,17 @@ def summarize(runs: Sequence[Run], systems: Sequence[str] = SYSTEMS) -> dict[Loa
             "ratio": statistics.median(ratios),
             "lowest": min(ratios),
             "highest": max(ratios),
-            "ratios": ratios,
             "others": max(run["others"] for run in chosen),
             "medians": {
                 system: {key: statistics.median(run[key] for run in chosen if run["system"] == system) for key in MEASURES}
-                for system in systems
+                for system in SYSTEMS
             },
         }
     return summary
 
 
-def write(page: Page, directory: str) -> Path:
-    return write_files(page, directory, lambda image: markdown(page, image), plot(page, summarize(page["runs"], page["systems"])))
-
-
-def markdown(page: Page, image: str) -> str:
-    first, second = page["systems"]
-    summary = summarize(page["runs"], page["systems"])
+def comparison(summary: dict[Load, Pairs]) -> list[str]:
+    first, second = SYSTEMS
     rows = [
         (
             f"{operation}, {counted(sessions, 'session')}",
@@ -198,18 +176,4 @@ def markdown(page: Page, image: str) -> str:
         )
         for (operation, sessions), v in summary.items()
     ]
-    lines = [
-        f"# {page['title']}",
-        "",
-        f"{page['date']}. {page['repeats']} pairs of runs of about {page['seconds']:g} s for each load, with "
-        f"fresh clusters for each, {first} and {second} in turn. The ratio is the median of the pairs' ratios of rates; rates and "
-        f"latencies are medians. {page['size']} "
-        "bytes a write, one request outstanding a session. How to read this: docs/benchmarks/README.md.",
-        "",
-        *table(("load", f"{second} / {first}", "lowest–highest", f"{first}, a second", second, "p50, ms", "p99, ms", "others"), rows),
-        "",
-        f"![Ratios of each pair]({image})",
-        "",
-        *footer(page),
-    ]
-    return "\n".join(lines)
+    return table(("load", f"{second} / {first}", "lowest–highest", f"{first}, a second", second, "p50, ms", "p99, ms", "others"), rows)

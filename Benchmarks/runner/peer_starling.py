@@ -18,7 +18,6 @@ class Starling:
         self.options, self.processes, self.directory = options, processes, directory
         self.program: str = options.starling
         self.curve = ["--no-curve"] if options.curve == "no" else []
-        self.transport = "zeromq"
 
     def build(self) -> None:
         if self.options.build:
@@ -35,9 +34,7 @@ class Starling:
 
     def start(self) -> None:
         self.cluster = Cluster(self.program, self.processes, self.directory, print, self.curve)
-        if self.transport == "http":
-            self.cluster.planned.make_certificates()
-        self.cluster.start(flags=["--transport", "http"] if self.transport == "http" else [])
+        self.cluster.start()
         self.cluster.wait_ready()
 
     def leader(self) -> str:

@@ -10,17 +10,15 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TypedDict
 
-import bars
 import machine
 import report
 from animation import Animation
 from cluster import Cluster
 from failure import Failure
-from first_clients import private_bytes
 from microblog import account
 from options import add_usual, positive
 from processes import Processes, Say
-from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
+from report import Figure, exit_status, missed_rows
 from samples import Samples
 from servers import NAMES
 from servers.forms import MULTIPART, multipart
@@ -74,6 +72,11 @@ def upload(port: int, token: str, picture: bytes) -> dict[str, str]:
     if image["type"] not in ("gifv", "image"):
         raise Failure(f"a picture was taken for something else: {answer.text}")
     return image
+
+
+def private_bytes(pid: int) -> int:
+    with Path(f"/proc/{pid}/smaps_rollup").open() as file:
+        return sum(int(line.split()[1]) * 1024 for line in file if line.startswith("Private_"))
 
 
 def private(cluster: Cluster) -> dict[str, int]:
@@ -145,7 +148,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     samples = Samples.read(path)
     spans = ((begun - options.seconds, begun), (begun, ended), (settled, settled + options.seconds))
     page: Page = {
-        "title": "Pictures",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -161,7 +163,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     }
     for what, measured, asked, met in figures(page):
         say(f"{what}: {measured} ({asked}{'' if met else ': missed'})")
-    say(f"written: {write(page, options.out)}")
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(missed_rows(figures(page)), options.require)
 
 
@@ -182,48 +184,3 @@ def figures(page: Page) -> list[Figure]:
         ),
         ("median write while they come, by that before", f"{times:.2f} times", f"at most {MOST_TIMES:g} times", times <= MOST_TIMES),
     ]
-
-
-def markdown(page: Page, image: str) -> str:
-    memory = [
-        (name, *(f"{size / 1e6:,.0f}" for size in (sizes["before"], sizes["highest"], sizes["afterwards"])))
-        for name, sizes in page["memory"].items()
-    ]
-    writes = [
-        (
-            part,
-            f"{page['writes'][part]['p50_ms']:.2f}",
-            f"{ratio(page, part, 'p50_ms'):.2f}",
-            f"{page['writes'][part]['p99_ms']:.2f}",
-            f"{ratio(page, part, 'p99_ms'):.2f}",
-        )
-        for part in PARTS
-    ]
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. {page['uploads']:,} animations, {page['gigabytes']:g} GB in all, came to three servers in turn within "
-            f"{page['seconds']:,.0f} s. Others used {100 * page['others']:.0f} % of the machine meanwhile.",
-            "",
-            *figures_table(figures(page)),
-            "",
-            *table(("private memory of server, MB", "before", "highest meanwhile", "afterwards"), memory),
-            "",
-            *table(("writes by HTTP", "p50 ms", "by before", "p99 ms", "by before"), writes),
-            "",
-            f"![Private memory]({image})",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    rows = [
-        (f"server {name}", part, size / 1e6, size / 1e6, size / 1e6)
-        for name, memory in page["memory"].items()
-        for part, size in (("before", memory["before"]), ("afterwards", memory["afterwards"]))
-    ]
-    image = bars.plot(f"Private memory and {page['gigabytes']:g} GB of pictures, {page['date']}", "MB", rows)
-    return write_files(page, directory, lambda name: markdown(page, name), image)

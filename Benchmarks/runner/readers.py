@@ -14,7 +14,6 @@ import urllib.parse
 from collections.abc import Sequence
 from pathlib import Path
 
-import bars
 import machine
 import report
 from animation import Animation
@@ -25,16 +24,17 @@ from options import add_usual, positive
 from paired import fingerprint
 from pictures import upload
 from processes import Processes, Say
-from report import exit_status, footer, table, write_files
+from report import exit_status, table
 from samples import percentile
 
 DESCRIPTION = """Has 24 clients without an account read each kind of page of one server as fast as they can, and asks that server meanwhile
 whether it lives, and to store a tuple. With --before a second program is measured in turn. Takes a quarter of an hour for two."""
-SCRIPT = "Benchmarks/pages/readers.lua"
+SCRIPT = "Benchmarks/wrk/readers.lua"
 BEFORE, AFTER = "before", "after"
 POST = "a post"
 MOST_LIVEZ, MOST_WRITE = 500, 2
 WARM_UP = 0.5
+HEAD = ("page", "/livez before: median; p95, ms", "median write before", "/livez after", "median write after")
 
 Request = tuple[str, str, str | None, dict[str, str]]  # method, path, body, headers
 Seen = dict[str, list[float]]  # milliseconds, by LIVEZ and WRITE
@@ -191,7 +191,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
                     seen[kind][name][what] += late
                 say(f"{kind:34} {name:7} " + ", ".join(f"{what} {middle(late):.0f} ms" for what, late in found.items()) + f"; {said}")
     page: Page = {
-        "title": "What readers cost others",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -201,7 +200,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "seen": seen,
         "versions": {name: fingerprint(program) for name, program in programs.items()},
     }
-    say(f"written: {write(page, options.out)}")
+    say("\n".join(table(HEAD, rows(page))))
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(missed(page), options.require)
 
 
@@ -246,31 +246,3 @@ def rows(page: Page) -> list[tuple[str, ...]]:
         )
         for kind, by in page["seen"].items()
     ]
-
-
-def markdown(page: Page, image: str) -> str:
-    head = ("24 clients read", "`/livez` before", "a write before", "`/livez` after", "a write after")
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. {page['connections']} clients without an account read one kind of page as fast as they can, among "
-            f"{page['posts']:,} posts. Milliseconds: `/livez`, median and 95th percentile; the median write.",
-            "",
-            *table(head, rows(page)),
-            "",
-            f"![The median write]({image})",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    bar_rows = [
-        (kind, name, middle(late[WRITE]), min(late[WRITE]), max(late[WRITE]))
-        for kind, by in page["seen"].items()
-        for name, late in by.items()
-        if late[WRITE]
-    ]
-    return write_files(page, directory, lambda name: markdown(page, name), bars.plot("A write while others read", "milliseconds", bar_rows))

@@ -1,14 +1,13 @@
-"""The page about a run: what was measured where, the rates, and Starling's ratios."""
+"""The results of a run: tables for the terminal, and a JSON file that also says where and how they were measured."""
 
 import json
 import sys
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
-from typing import NotRequired, TypedDict
+from typing import TypedDict
 
 import requirements
 from matrix import Cell, Run, Summary, counted, ratios, summarize
-from plot import plot
 
 Figure = tuple[str, str, str, bool]  # what, measured as text, asked as text, whether it is met
 
@@ -16,7 +15,6 @@ Figure = tuple[str, str, str, bool]  # what, measured as text, asked as text, wh
 class Page(TypedDict):
     """What every measurement writes to its raw file, besides its results."""
 
-    title: str
     what: str
     date: str
     command: str
@@ -26,7 +24,6 @@ class Page(TypedDict):
 
 class MatrixPage(Page):
     encrypted: bool
-    note: NotRequired[str]
     size: int
     repeats: int
     runs: list[Run]
@@ -43,23 +40,6 @@ def figures_table(rows: Iterable[Figure]) -> list[str]:
     return table(
         ("figure", "measured", "asked", "met"), [(what, measured, asked, "yes" if met else "**no**") for what, measured, asked, met in rows]
     )
-
-
-def footer(page: Page, more: dict[str, str] | None = None) -> list[str]:
-    """The end of every page: where and how it was measured."""
-    described = {**page["machine"], **(more or {}), **page["versions"]}
-    return [
-        "## Machine and versions",
-        "",
-        *table(("what", "value"), described.items(), ["---", "---"]),
-        "",
-        "## Command",
-        "",
-        "```sh",
-        page["command"],
-        "```",
-        "",
-    ]
 
 
 def rate_rows(summary: dict[Cell, Summary]) -> Iterator[tuple[str, ...]]:
@@ -92,43 +72,15 @@ def disturbed(summary: dict[Cell, Summary]) -> bool:
     return any(values["others"] > 0.1 for values in summary.values())
 
 
-def markdown(run: MatrixPage, image: str) -> str:
+def matrix_tables(run: MatrixPage) -> list[str]:
     summary = summarize(run["runs"])
-    lines = [
-        f"# {run['title']}",
-        "",
-        f"{run['date']}. {run['repeats']} repetitions of about {run['length']} for each load, the systems in "
-        f"turn; "
-        f"medians, with the lowest and highest rate. {run['size']} bytes a write, one request outstanding a "
-        "session. How to read this: docs/benchmarks/README.md.",
-        "",
-    ]
-    if run.get("note"):
-        lines += [run["note"], ""]
+    head = ("load", "system", "a second", "lowest–highest", "p50 ms", "p99 ms", "others")
+    lines = table(head, rate_rows(summary), ["---"] * 2 + ["---:"] * 5)
+    if rows := list(ratio_rows(run["runs"], run["encrypted"])):
+        lines += ["", *table(("load", "of", "ratio", *requirements.LEVELS), rows, ["---"] * 2 + ["---:"] * len(rows[0][2:]))]
     if disturbed(summary):
-        lines += [
-            "**Something else used the machine during this run (column others): trust the ratios less, and the rates not at all.**",
-            "",
-        ]
-    lines += table(
-        ("load", "system", "a second", "lowest–highest", "p50 ms", "p99 ms", "others"),
-        rate_rows(summary),
-        ["---", "---", "---:", "---:", "---:", "---:", "---:"],
-    )
-    rows = list(ratio_rows(run["runs"], run["encrypted"]))
-    if rows:
-        lines += [
-            "",
-            "## Ratios",
-            "",
-            *table(("load", "of", "ratio", "base", "must", "goal"), rows, ["---", "---", "---:", "---:", "---:", "---:"]),
-        ]
-    return "\n".join([*lines, "", f"![Rates by load and system]({image})", "", *footer(run)])
-
-
-def write(run: MatrixPage, directory: str) -> Path:
-    image = plot(summarize(run["runs"]), f"{run['title']}, {run['date']}")
-    return write_files(run, directory, lambda name: markdown(run, name), image)
+        lines.append("warning: something else used the machine meanwhile (others): measure again when it is idle")
+    return lines
 
 
 def exit_status(missed: Iterable[str], required: bool) -> int:
@@ -143,16 +95,13 @@ def missed_rows(rows: Iterable[Figure]) -> list[str]:
     return [f"{what}: {measured}, {asked} is required" for what, measured, asked, met in rows if not met]
 
 
-def write_files(run: Page, directory: str, text: Callable[[str], str], image: str) -> Path:
-    """Writes the page, its plot and the raw results side by side, under a free name; returns the page's path.
-    `text` makes the page, given the plot's file name."""
-    place = Path(directory)
+def write(run: Page, directory: str) -> Path:
+    """Writes the results under a free name."""
+    place, name = Path(directory), f"{run['date']}-{run['what']}"
     place.mkdir(parents=True, exist_ok=True)
-    name, number = f"{run['date']}-{run['what']}", 1
-    while (place / f"{name}.md").exists():
+    path, number = place / f"{name}.json", 1
+    while path.exists():
         number += 1
-        name = f"{run['date']}-{run['what']}-{number}"
-    files = {".json": json.dumps(run, indent=1, ensure_ascii=False) + "\n", ".svg": image, ".md": text(name + ".svg")}
-    for suffix, content in files.items():
-        (place / f"{name}{suffix}").write_text(content, encoding="utf-8")
-    return place / f"{name}.md"
+        path = place / f"{name}-{number}.json"
+    path.write_text(json.dumps(run, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+    return path

@@ -28,7 +28,7 @@ from microblog import MESSAGE, SCRIPT, account, ask
 from options import add_usual, names, positive
 from paired import fingerprint
 from processes import Processes, Say
-from report import Figure, exit_status, figures_table, footer, missed_rows, table, write_files
+from report import Figure, exit_status, figures_table, missed_rows
 from restore_site import FIRST, PATIENCE, await_copy, back_up, public_posts, restore, url_of
 from servers import NAMES
 
@@ -195,7 +195,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     work = work.absolute()
     programs = ({BEFORE: options.before} if options.before else {}) | {AFTER: options.starling}
     page: Page = {
-        "title": "Backups and restores",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -217,7 +216,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if {"replay", "trial"} & set(options.only):
         replay(options, processes, work, page["series"], say)
     say("\n".join(figures_table(figures(page))))
-    say(f"written: {write(page, options.out)}")
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(missed_rows(figures(page)), options.require)
 
 
@@ -237,37 +236,3 @@ def figures(page: Page) -> list[Figure]:
             ratio = statistics.median(one / other for one, other in zip(sides[side], sides[base], strict=True))
             rows.append((what, f"{ratio:.2f}", f"at most {most}" if most else "nothing", most is None or ratio <= most))
     return rows
-
-
-def spreads(page: Page) -> list[tuple[str, str, float, float, float]]:
-    """The unit, the side, and the median, lowest and highest value."""
-    series = ({"s lost": {AFTER: page["lost"]}} if page["lost"] else {}) | page["series"]
-    return [
-        (unit, side, statistics.median(values), min(values), max(values))
-        for unit, sides in series.items()
-        for side, values in sides.items()
-    ]
-
-
-def markdown(page: Page, image: str) -> str:
-    rows = [(unit, side, *map(bars.figure, values)) for unit, side, *values in spreads(page)]
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. Servers for the loss and the cost of a post: {page['servers']}. The backups are on the same disk.",
-            "",
-            *figures_table(figures(page)),
-            "",
-            *table(("unit", "of", "median", "lowest", "highest"), rows, ["---", "---", "---:", "---:", "---:"]),
-            "",
-            f"![Medians]({image})",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    rows = [row for row in spreads(page) if row[0] not in (MICROSECONDS, RATE)] or spreads(page)
-    return write_files(page, directory, lambda name: markdown(page, name), bars.plot(page["title"], "medians", rows))

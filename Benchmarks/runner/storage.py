@@ -9,6 +9,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import machine
+import report
 import storage_catch_up
 import storage_report
 import storage_restart
@@ -18,7 +19,7 @@ from peer_starling import Starling
 from processes import Processes, Say
 from report import exit_status
 from servers import NAMES
-from storage_plot import Page, Results
+from storage_report import Page, Results
 from storage_restart import FIRST
 
 
@@ -35,7 +36,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if "simulator" in options.only:
         results["simulator"] = simulator(options, processes, say)
     page: Page = {
-        "title": "Large states and long logs",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -48,7 +48,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "size": options.size,
         "results": results,
     }
-    say(f"written: {storage_report.write(page, options.out)}")
+    say("\n".join(report.figures_table(storage_report.figures(page))))
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(storage_report.misses(page), options.require)
 
 

@@ -22,7 +22,7 @@ from microblog import DOOR, MESSAGE, REST, SCRIPT, account, ask, load, sign_in
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say, pin
-from report import footer, table, write_files
+from report import table
 
 DESCRIPTION = """Has 64 clients ask the leader of three servers for the page, a member's Home, the public and the home timeline
 of the Mastodon API, and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn.
@@ -135,7 +135,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
                 measured[name].append(done.result())
         say(f"{what:28} " + ", ".join(f"{name} {statistics.median(values):,.0f}" for name, values in measured.items()) + " a second")
     page: Page = {
-        "title": "Timelines and posts",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -146,7 +145,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "versions": {name: fingerprint(program) for name, program in programs.items()}
         | ({NGINX: peer_nginx.version(processes)} if options.nginx else {}),
     }
-    say(f"written: {write(page, options.out)}")
+    say("\n".join(comparison(rates)))
+    say(f"written: {report.write(page, options.out)}")
     return 0
 
 
@@ -157,7 +157,7 @@ def ratio(measured: dict[str, list[float]], other: str) -> str:
     return f"{statistics.median(after / before for after, before in zip(measured[AFTER], measured[other], strict=True)):.2f}"
 
 
-def markdown(page: Page, image: str) -> str:
+def comparison(rates: Rates) -> list[str]:
     rows = [
         (
             what,
@@ -165,29 +165,6 @@ def markdown(page: Page, image: str) -> str:
             ratio(measured, BEFORE),
             ratio(measured, NGINX),
         )
-        for what, measured in page["rates"].items()
+        for what, measured in rates.items()
     ]
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. {page['connections']} clients ask the leader, which has a core of its own, among {page['posts']:,} posts. "
-            "The reader of the home timeline follows 500 people. Medians; the ratio is the median of the pairs' ratios.",
-            "",
-            *table(("asked for", "before, a second", "after", "ratio", "compared with nginx"), rows),
-            "",
-            f"![Answers a second]({image})",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write(page: Page, directory: str) -> Path:
-    rows = [
-        (what, name, statistics.median(values), min(values), max(values))
-        for what, measured in page["rates"].items()
-        for name, values in measured.items()
-    ]
-    image = bars.plot(f"Timelines and posts, {page['date']}", "a second", rows)
-    return write_files(page, directory, lambda name: markdown(page, name), image)
+    return table(("asked for", "before, a second", "after", "ratio", "compared with nginx"), rows)

@@ -11,7 +11,6 @@ from collections.abc import Callable, Iterable, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
-import bars
 import machine
 import report
 from cluster import Cluster
@@ -20,7 +19,7 @@ from matrix import MEASURES
 from options import add_usual, names, positive, windows
 from peer_starling import Starling
 from processes import Processes, Say
-from report import exit_status, footer, table, write_files
+from report import exit_status, table
 from servers import tail
 
 DESCRIPTION = """Measures writes to a cluster on which ten thousand takes, reads or subscribers wait for something that nobody
@@ -47,14 +46,13 @@ class Run(TypedDict):
 
 
 class Ratios(TypedDict):
-    """The median of the pairs' ratios and what lies around it; the medians and the rates' span by whether somebody waits."""
+    """The median of the pairs' ratios and what lies around it; the medians by whether somebody waits."""
 
     ratio: float
     lowest: float
     highest: float
     others: float
     medians: dict[bool, dict[str, float]]
-    spans: dict[bool, tuple[float, float]]
 
 
 class Page(report.Page):
@@ -156,7 +154,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     for kind in options.only:
         runs += measure(options, processes, work, kind, peer.curve, say)
     page: Page = {
-        "title": "Those who wait for something else",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -167,7 +164,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "waiting": options.waiting,
         "runs": runs,
     }
-    say(f"written: {write_page(page, options.out)}")
+    say("\n".join(comparison(page)))
+    say(f"written: {report.write(page, options.out)}")
     return exit_status(misses(page), options.require)
 
 
@@ -183,12 +181,10 @@ def summarize(runs: Sequence[Run]) -> dict[str, Ratios]:
             "highest": max(ratios),
             "others": max(run["others"] for run in runs if run["kind"] == kind),
             "medians": {},
-            "spans": {},
         }
         for waits in (False, True):
             own = [run for run in runs if (run["kind"], run["waits"]) == (kind, waits)]
             summary[kind]["medians"][waits] = {key: statistics.median(run[key] for run in own) for key in MEASURES}
-            summary[kind]["spans"][waits] = (min(run["rate"] for run in own), max(run["rate"] for run in own))
     return summary
 
 
@@ -201,7 +197,7 @@ def misses(page: Page) -> list[str]:
     ]
 
 
-def markdown(page: Page, image: str) -> str:
+def comparison(page: Page) -> list[str]:
     summary = summarize(page["runs"])
     rows = [
         (
@@ -217,40 +213,5 @@ def markdown(page: Page, image: str) -> str:
         )
         for kind, v in summary.items()
     ]
-    repeats = 1 + max(run["repeat"] for run in page["runs"])
-    return "\n".join(
-        [
-            f"# {page['title']}",
-            "",
-            f"{page['date']}. How to read this: docs/benchmarks/README.md.",
-            "",
-            *table(
-                ("who waits", "writes with / without", "lowest–highest", "must", "goal", "writes a second", "p50, ms", "p99, ms", "others"),
-                rows,
-            ),
-            "",
-            f"![Writes a second]({image})",
-            "",
-            f"Three servers; {page['window']} write tuples of {page['size']} bytes, while takes, reads or subscribers wait in the same "
-            f"space for {page['waiting']:,} different tuples that nobody writes, over three connections of another process, one to each "
-            "server. The "
-            f"ratio is the median of {repeats} pairs of runs, now the one first and now the other; rates and latencies are medians.",
-            "",
-            *footer(page),
-        ]
-    )
-
-
-def write_page(page: Page, directory: str) -> Path:
-    rows = [
-        (
-            f"{page['waiting']:,} {kind}",
-            "while they wait" if waits else "while nobody waits",
-            v["medians"][waits]["rate"],
-            *v["spans"][waits],
-        )
-        for kind, v in summarize(page["runs"]).items()
-        for waits in (False, True)
-    ]
-    image = bars.plot(f"{page['title']}, {page['date']}", "writes a second", rows)
-    return write_files(page, directory, lambda name: markdown(page, name), image)
+    head = ("who waits", "writes with / without", "lowest–highest", "minimum", "goal", "writes a second", "p50, ms", "p99, ms", "others")
+    return table(head, rows)

@@ -1,21 +1,16 @@
-"""The page of script/bench workers."""
+"""The results of script/bench workers."""
 
 import itertools
 import statistics
 from collections.abc import Iterator
-from pathlib import Path
 from typing import NamedTuple
 
-import bars
 import report
 
 LANGUAGES, OTHERS = ("python", "javascript", "swift"), ("rq", "celery")
 BEFORE, AFTER, REDIS = "before", "after", "redis"
 # Times the rate of 0.3.0. The goal depends on the number of workers.
 MINIMUM, GOALS = 1, {1: 1.5, 16: 2}
-METHOD = """Each worker is a process that runs one job at a time. A job has 256 bytes, and its result about as many. Starling has three
-servers. RQ (SimpleWorker) and Celery (solo pool, late acknowledgements) have one Redis with `appendfsync always`. Swift's worker is the
-player of the clients' tests, which also parses and prints each job."""
 
 
 class Run(NamedTuple):
@@ -47,21 +42,10 @@ def figures(page: Page) -> Iterator[report.Figure]:
             yield what, "not measured", asked, False
 
 
-def rows(page: Page) -> Iterator[bars.Row]:
+def medians(page: Page) -> list[str]:
+    cells = []
     for system, side, workers in dict.fromkeys(run[:3] for run in page["runs"]):
         found = rates(page, system, side, workers)
-        yield f"{workers} × {system}", side, statistics.median(found), min(found), max(found)
-
-
-def markdown(page: Page, image: str) -> str:
-    cells = [(label, side, f"{rate:,.0f}", f"{lowest:,.0f}–{highest:,.0f}") for label, side, rate, lowest, highest in rows(page)]
-    lines = [f"# {page['title']}", "", f"{page['date']}. Medians of runs in which workers drain {page['jobs']:,} jobs. {METHOD}", ""]
-    lines += report.table(("workers", "servers", "jobs a second", "lowest–highest"), cells)
-    if page["compared"]:
-        lines += ["", *report.figures_table(figures(page))]
-    return "\n".join([*lines, "", f"![Jobs a second]({image})", "", *report.footer(page)])
-
-
-def write(page: Page, directory: str) -> Path:
-    image = bars.plot(page["title"], "jobs a second", list(rows(page)))
-    return report.write_files(page, directory, lambda name: markdown(page, name), image)
+        cells.append((f"{workers} × {system}", side, f"{statistics.median(found):,.0f}", f"{min(found):,.0f}–{max(found):,.0f}"))
+    lines = report.table(("workers", "servers", "jobs a second", "lowest–highest"), cells)
+    return [*lines, "", *report.figures_table(figures(page))] if page["compared"] else lines

@@ -23,7 +23,8 @@ from worker_queues import PYTHON, RedisQueue, Release, StarlingQueue
 from worker_report import AFTER, BEFORE, GOALS, LANGUAGES, OTHERS, REDIS, Run
 
 DESCRIPTION = """Measures how many jobs a second 1 and 16 worker processes do: in Python, JavaScript and Swift on three servers, and with RQ
-and Celery on one Redis that syncs each write. --before adds an earlier release, with its own servers and packages."""
+and Celery on one Redis that syncs each write. --before adds an earlier release, with its own servers and packages. Swift's worker is
+the player of the clients' tests, which also parses and prints each job."""
 SYSTEMS = (*LANGUAGES, *OTHERS)
 
 
@@ -120,7 +121,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if not cases:
         raise Misuse("no worker is left to measure")
     page: worker_report.Page = {
-        "title": "Workers of queues",
         "what": options.what,
         "date": datetime.date.today().isoformat(),
         "command": shlex.join(["script/bench", *sys.argv[1:]]),
@@ -137,5 +137,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
             rate = measure_anew(system, releases.get(side), count, options.jobs, processes, directory)
             page["runs"].append(Run(system, side, count, rate))
             say(f"{repeat + 1}/{options.repeats}  {count:2} × {system} ({side}): {rate:,.0f} jobs a second")
-    say(f"written: {worker_report.write(page, options.out)}")
+    say("\n".join(worker_report.medians(page)))
+    say(f"written: {report.write(page, options.out)}")
     return report.exit_status(report.missed_rows(worker_report.figures(page)), options.require)

@@ -1,7 +1,6 @@
 import unittest
 
 import failover
-import failover_plot
 from failover import Writes
 
 
@@ -15,7 +14,6 @@ def page(kills=(0.5,) * 50, transfers=(0.01,) * 50, restarts=(0.05,), failed=0):
         return [{"seconds": value, "failed": failed} for value in seconds]
 
     return {
-        "title": "Failover",
         "what": "t",
         "date": "2026-01-02",
         "command": "c",
@@ -45,10 +43,3 @@ class Figures(unittest.TestCase):
     def test_each_figure_that_is_missed_is_named(self):
         missed = failover.misses(page(kills=(1.6, 1.1) + (0.5,) * 48, transfers=(0.05,) * 2 + (0.01,) * 48, restarts=(0.05, 0.1), failed=1))
         self.assertEqual(len(missed), 6)
-
-    def test_page_and_plot_show_every_kind(self):
-        text = failover.markdown(page(), "x.svg")
-        for part in ("kill -9 of the leader", "planned transfer", "rolling restart", "49 of 50", "x.svg"):
-            self.assertIn(part, text)
-        image = failover_plot.plot(page())
-        self.assertEqual(image.count("<circle"), 101)

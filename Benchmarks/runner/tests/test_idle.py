@@ -1,17 +1,9 @@
 import unittest
 
 import idle
+from report import table
 
 STATUS = "Name:\treplica\nvoluntary_ctxt_switches:\t{}\nnonvoluntary_ctxt_switches:\t7\n"
-PAGE = {
-    "title": "t",
-    "date": "2026-01-01",
-    "seconds": 10,
-    "pages": 2,
-    "command": "script/bench idle",
-    "machine": {"cores": "2"},
-    "versions": {"after": "x"},
-}
 
 
 class IdleTest(unittest.TestCase):
@@ -31,17 +23,17 @@ class IdleTest(unittest.TestCase):
             "before": [{idle.ALL: (9.0, 900.0), "replica": (8.0, 700.0)}],
             "after": [{idle.ALL: (share, 300.0), "replica": (1.0, 200.0), "idle": (0.0, 0.0)} for share in (1.5, 1.9, 7.0)],
         }
-        page = {**PAGE, "uses": uses}
+        page = {"uses": uses}
         self.assertEqual(idle.missed(page), [])
-        text = idle.markdown(page, "idle.svg")
+        text = "\n".join(table(idle.HEAD, idle.rows(page)))
         self.assertIn("| all threads | 9.00 | 900.0 | 1.90 | 300.0 |", text)
         self.assertIn("| replica | 8.00 | 700.0 | 1.00 | 200.0 |", text)
         self.assertNotIn("| idle |", text)
 
     def test_tells_what_is_missed(self):
-        page = {**PAGE, "uses": {"after": [{idle.ALL: (2.4, 300.0)}], "etcd": [{idle.ALL: (2.3, 1100.0)}]}}
+        page = {"uses": {"after": [{idle.ALL: (2.4, 300.0)}], "etcd": [{idle.ALL: (2.3, 1100.0)}]}}
         self.assertEqual(idle.missed(page), ["the servers use 2.40 % of a core, and those of etcd only 2.30 %"])
-        self.assertIn("| all threads |  |  | 2.40 | 300.0 |", idle.markdown(page, "idle.svg"))
+        self.assertIn("| all threads |  |  | 2.40 | 300.0 |", "\n".join(table(idle.HEAD, idle.rows(page))))
 
 
 if __name__ == "__main__":

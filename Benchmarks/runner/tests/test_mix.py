@@ -10,30 +10,7 @@ import mix
 import mix_content
 import mix_site
 import mix_steps
-import search
 from failure import Failure
-
-
-def measured(used):
-    return {
-        "memory": {"tuplespace": 700.0, "index": used, "search": 8.0, "everything": 708.0 + used},
-        "restart": {"write": 1.25, "all posts": 2.5},
-        "snapshot": 300 << 20,
-    }
-
-
-def page(**results):
-    return {
-        "title": "t",
-        "what": "mix",
-        "date": "2026-01-01",
-        "command": "script/bench mix",
-        "machine": {"cores": "2"},
-        "posts": 1 << 20,
-        "plain": False,
-        "results": results,
-        "versions": {"after": "x"},
-    }
 
 
 class MixTest(unittest.TestCase):
@@ -92,14 +69,6 @@ class MixTest(unittest.TestCase):
         for edit in edits:
             self.assertEqual(tuples[edit[2]["id-of"] - 1][0], edit[1])
 
-    def test_the_page_compares_two_programs(self):
-        with tempfile.TemporaryDirectory() as directory:
-            path = mix.write(page(before=measured(1400.0), after=measured(200.0)), directory)
-            text = Path(path).read_text()
-        self.assertIn("| figure | before | after |", text)
-        self.assertIn("| memory of a post: index | 1,400 bytes | 200 bytes |", text)
-        self.assertIn("| snapshot | 300 MiB, 300 bytes a post | 300 MiB, 300 bytes a post |", text)
-
 
 class SiteTest(unittest.TestCase):
     def test_each_person_follows_different_others(self):
@@ -143,10 +112,6 @@ class SiteTest(unittest.TestCase):
         for arguments in (["--follows", "1000"], ["--plain", "--picture-files"], ["--elsewhere", "--remote", "5"]):
             with self.assertRaises(SystemExit), contextlib.redirect_stderr(io.StringIO()):
                 mix.parse(arguments)
-
-    def test_the_copy_of_a_search_log_loses_only_its_checksums(self):
-        frame = b"h" * 24 + b"p" * 4092
-        self.assertEqual(search.without_checksums(b"H" * 32 + (frame + b"sums") * 2 + b"h"), b"H" * 32 + (frame + bytes(4)) * 2 + b"h")
 
 
 if __name__ == "__main__":

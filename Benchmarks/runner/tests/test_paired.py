@@ -1,8 +1,6 @@
 import unittest
-import xml.etree.ElementTree
 
 import paired
-from paired_plot import plot
 
 
 def run(system, repeat, rate, sessions=1):
@@ -33,48 +31,14 @@ class Ratios(unittest.TestCase):
         runs = [run("after", 0, 80.0), run("before", 0, 100.0)]
         self.assertEqual(paired.summarize(runs)["write", 1]["ratio"], 0.8)
 
-    def test_the_page_and_its_plot_are_whole(self):
-        runs = [run(system, repeat, 100.0 + repeat) for repeat in range(2) for system in paired.SYSTEMS]
-        page = {
-            "title": "Before <and> after",
-            "systems": paired.SYSTEMS,
-            "date": "2026-01-02",
-            "repeats": 2,
-            "seconds": 5.0,
-            "size": 256,
-            "machine": {},
-            "versions": {"before": "1"},
-            "command": "x",
-            "runs": runs,
-        }
-        self.assertIn("| write, 1 session | 1.000 | 1.000–1.000 | 100 | 100 |", paired.markdown(page, "x.svg"))
-        tree = xml.etree.ElementTree.fromstring(plot(page, paired.summarize(runs)))
-        self.assertEqual(len(list(tree.iter("{http://www.w3.org/2000/svg}circle"))), 2)
+    def test_the_table_has_the_ratio_and_both_rates(self):
+        lines = paired.comparison(paired.summarize([run("before", 0, 100.0), run("after", 0, 80.0)]))
+        self.assertIn("| write, 1 session | 0.800 | 0.800–0.800 | 100 | 80 |", lines[-1])
 
     def test_two_programs_are_asked_for(self):
         with self.assertRaises(SystemExit):
             paired.parse([])
         self.assertEqual(paired.parse(["--before", "x"]).repeats, 5)
-
-    def test_transports_are_compared_by_their_names(self):
-        options = paired.parse_transports(["--program", "x"])
-        self.assertEqual((options.zeromq, options.http, options.systems), ("x", "x", ("zeromq", "http")))
-        runs = [run("zeromq", 0, 100.0), run("http", 0, 70.0)]
-        self.assertEqual(paired.summarize(runs, options.systems)["write", 1]["ratio"], 0.7)
-        page = {
-            "title": "T",
-            "systems": options.systems,
-            "date": "2026-01-02",
-            "repeats": 1,
-            "seconds": 5.0,
-            "size": 256,
-            "machine": {},
-            "versions": {},
-            "command": "x",
-            "runs": runs,
-        }
-        self.assertIn("| http / zeromq |", paired.markdown(page, "x.svg").replace("load | ", "| ", 1))
-        self.assertIn("rate http / rate zeromq", plot(page, paired.summarize(runs, options.systems)))
 
 
 if __name__ == "__main__":

@@ -8,7 +8,6 @@ def page(growth, during):
     writes = {part: {"p50_ms": 2.0, "p99_ms": 8.0} for part in pictures.PARTS}
     writes["meanwhile"] = {"p50_ms": during, "p99_ms": 16.0}
     return {
-        "title": "t",
         "date": "2026-01-01",
         "command": "script/bench pictures",
         "machine": {"cores": "2"},
@@ -26,11 +25,6 @@ class PicturesTest(unittest.TestCase):
     def test_judges_memory_and_the_median(self):
         self.assertEqual([row[3] for row in pictures.figures(page(99_000_000, 2.2))], [True, True])
         self.assertEqual([row[3] for row in pictures.figures(page(101_000_000, 3))], [False, False])
-
-    def test_the_page_has_both_ratios(self):
-        text = pictures.markdown(page(10_000_000, 3), "pictures.svg")
-        self.assertIn("| meanwhile | 3.00 | 1.50 | 16.00 | 2.00 |", text)
-        self.assertIn("| a | 50 | 200 | 60 |", text)
 
     def test_an_animation_has_its_size_and_differs_by_number(self):
         animation = Animation(120, 100, 2)

@@ -5,7 +5,6 @@ from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import patch
 
-import plot
 import requirements
 import work_queue
 from failure import Misuse
@@ -19,16 +18,6 @@ class Queue(unittest.TestCase):
         self.assertEqual((options.only, options.operations), (("starling", "etcd", "etcd-spread", "nats"), ("queue",)))
         self.assertEqual(options.windows, (Window(4, 2),))
         self.assertEqual(work_queue.EtcdSpread(options, None, "d").claim, "spread")
-
-    def test_the_page_describes_only_what_was_measured(self):
-        options = work_queue.parse(["--only", "nats,starling"])
-        self.assertEqual(options.only, ("starling", "nats"))
-        self.assertIn("answers before anything is synced", options.note)
-        self.assertIn("etcd", work_queue.parse([]).note)
-        self.assertNotIn("etcd", options.note)
-
-    def test_each_system_has_a_colour(self):
-        self.assertLessEqual(set(work_queue.SYSTEMS), set(plot.COLOURS))
 
     def test_unknown_options_are_refused(self):
         for arguments in (["--operations", "write"], ["--only", "bare"]):

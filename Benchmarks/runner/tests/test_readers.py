@@ -3,26 +3,17 @@ import unittest
 import readers
 
 QUICK = {"livez": [1, 2, 3], "write": [10, 10, 12]}
-PAGE = {
-    "title": "t",
-    "date": "2026-01-01",
-    "posts": 1000,
-    "connections": 24,
-    "command": "script/bench readers",
-    "machine": {"cores": "2"},
-    "versions": {"after": "x"},
-}
 
 
 class ReadersTest(unittest.TestCase):
     def page(self, **kinds):
-        return {**PAGE, "seen": {readers.POST: {"after": QUICK}, **kinds}}
+        return {"seen": {readers.POST: {"after": QUICK}, **kinds}}
 
     def test_compares_with_readers_of_a_post(self):
         search = {"before": {"livez": [900], "write": [80]}, "after": {"livez": [4, 5, 6], "write": [21]}}
         page = self.page(search=search)
         self.assertEqual(readers.missed(page), ["search: a write takes 21 ms, and 10 while a post is read: at most 2 times as long"])
-        self.assertIn("| search | 900; 900 | 80 | 5; 6 | 21 |", readers.markdown(page, "readers.svg"))
+        self.assertIn(("search", "900; 900", "80", "5; 6", "21"), readers.rows(page))
 
     def test_looks_at_the_slowest_health_checks(self):
         page = self.page(search={"after": {"livez": [1] * 18 + [600, 700], "write": [10]}})

@@ -1,6 +1,6 @@
+import json
 import tempfile
 import unittest
-import xml.etree.ElementTree
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -77,7 +77,7 @@ class Page(unittest.TestCase):
         self.temporary = tempfile.TemporaryDirectory()
         self.addCleanup(self.temporary.cleanup)
 
-    def write(self, others=0.0):
+    def page(self, others=0.0):
         runs = [
             {
                 "operation": operation,
@@ -94,8 +94,7 @@ class Page(unittest.TestCase):
             }
             for operation, system, rate in (("write", "starling", 900.0), ("write", "etcd", 300.0), ("read", "starling", 70.0))
         ]
-        run = {
-            "title": "Writes <and> reads",
+        return {
             "what": "test",
             "date": "2026-01-02",
             "command": "script/bench",
@@ -107,24 +106,19 @@ class Page(unittest.TestCase):
             "length": "1 s",
             "runs": runs,
         }
-        return report.write(run, self.temporary.name)
 
     def test_the_page_has_rates_ratios_and_a_warning(self):
-        text = self.write(others=0.11).read_text(encoding="utf-8")
+        text = "\n".join(report.matrix_tables(self.page(others=0.11)))
         self.assertIn("| write, 64 sessions, 8 connections | etcd | 300 | 300–300 | 1.50 | 2.50 | 11 % |", text)
         self.assertIn("| write, 64 sessions | starling / etcd | 3.00 | 3 | 5 | 7 |", text)
-        self.assertIn("Something else used the machine", text)
+        self.assertIn("something else used the machine", text)
 
     def test_a_run_on_an_idle_machine_carries_no_warning(self):
-        self.assertNotIn("Something else", self.write(others=0.09).read_text(encoding="utf-8"))
-
-    def test_the_plot_is_well_formed(self):
-        tree = xml.etree.ElementTree.parse(self.write().with_suffix(".svg"))
-        bars = list(tree.iter("{http://www.w3.org/2000/svg}rect"))
-        self.assertEqual(len(bars), 1 + 2 + 3)  # ground, legend, bars
+        self.assertNotIn("something else", "\n".join(report.matrix_tables(self.page(others=0.09))))
 
     def test_a_second_page_of_a_day_does_not_replace_the_first(self):
-        self.assertNotEqual(self.write(), self.write())
+        paths = {report.write(self.page(), self.temporary.name) for _ in range(2)}
+        self.assertEqual([json.loads(path.read_text()) for path in paths], [self.page()] * 2)
 
 
 if __name__ == "__main__":

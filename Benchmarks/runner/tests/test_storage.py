@@ -1,11 +1,7 @@
-import tempfile
 import unittest
-import xml.etree.ElementTree
-from pathlib import Path
 
 import storage_catch_up
 import storage_options
-import storage_plot
 import storage_report
 import storage_restart
 import storage_snapshot
@@ -61,7 +57,6 @@ def page(**changes):
         **changes,
     }
     return {
-        "title": "Large <states>",
         "what": "test",
         "date": "2026-01-02",
         "command": "script/bench storage",
@@ -126,41 +121,12 @@ class Figures(unittest.TestCase):
             )
         )
         self.assertEqual(len(missed), 4)
-        self.assertIn(
-            "restart with 1,000,000 tuples: one server, until it serves a linearizable read: 2.00 s, under 2 s is required", missed
-        )
+        self.assertIn("restart with 1,000,000 tuples, until a linearizable read: 2.00 s, under 2 s is required", missed)
 
     def test_what_was_not_measured_is_left_out(self):
-        def results() -> str:
-            return storage_report.markdown(one, "x.svg").split("## Machine")[0].replace("Restarts, and", "")
-
         one = page()
-        self.assertIn("Restart", results())
         one["results"] = {"simulator": one["results"]["simulator"]}
         self.assertEqual(len(storage_report.figures(one)), 1)
-        self.assertNotIn("Restart", results())
-
-
-class Page(unittest.TestCase):
-    def test_the_page_its_plot_and_the_results_are_written(self):
-        with tempfile.TemporaryDirectory() as directory:
-            path = storage_report.write(page(), directory)
-            self.assertEqual(
-                sorted(file.name for file in Path(directory).iterdir()),
-                ["2026-01-02-test.json", "2026-01-02-test.md", "2026-01-02-test.svg"],
-            )
-            text = path.read_text(encoding="utf-8")
-            xml.etree.ElementTree.parse(path.with_suffix(".svg"))
-        self.assertIn("| writes while a server 1,000,000 entries behind catches up by log | 71 % | above 70 % | yes |", text)
-        self.assertIn("| the leader alone | 1.00 | 4.00 | 8.00 | 2.00 |", text)
-
-    def test_a_disturbed_run_carries_a_warning(self):
-        self.assertNotIn("Something else", storage_report.markdown(page(), "x.svg"))
-        self.assertIn("Something else used 20 %", storage_report.markdown({**page(), "others": 0.2}, "x.svg"))
-
-    def test_ticks_are_round_and_within(self):
-        self.assertEqual(storage_plot.ticks(-8.0, 17.5), [-5, 0, 5, 10, 15])
-        self.assertEqual(storage_plot.ticks(-2.0, 3.0), [-2, -1, 0, 1, 2, 3])
 
 
 class Metrics(unittest.TestCase):

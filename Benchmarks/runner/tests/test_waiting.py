@@ -19,7 +19,6 @@ def page(*ratios, kind="takes"):
         for waits in (True, False)
     ]
     return {
-        "title": "Waiting",
         "what": "t",
         "date": "2026-01-02",
         "command": "c",
@@ -44,9 +43,9 @@ class Figures(unittest.TestCase):
             waiting.misses(page(0.4, kind="reads")), ["writes while 10,000 reads wait: 40 % of those while nobody does, 50 % is required"]
         )
 
-    def test_the_page_shows_both_sides(self):
-        text = waiting.markdown(page(0.9), "x.svg")
-        for part in ("10,000 takes", "1,000 → 900", "x.svg"):
+    def test_the_table_shows_both_sides(self):
+        text = waiting.comparison(page(0.9))[-1]
+        for part in ("10,000 takes", "1,000 → 900"):
             self.assertIn(part, text)
 
 

@@ -14,7 +14,6 @@ RATES = {
     ("rq", REDIS, 1): (10, 20, 60),
 }
 PAGE = {
-    "title": "t",
     "date": "2026-01-01",
     "command": "script/bench workers",
     "machine": {},
@@ -30,8 +29,8 @@ class WorkersTest(unittest.TestCase):
         found = [(measured, is_met) for _, measured, _, is_met in worker_report.figures(PAGE)]
         self.assertEqual(found, [("1.50", True), ("not measured", False), ("0.90", False), ("not measured", False)])
 
-    def test_the_page_has_medians_and_ranges(self):
-        self.assertIn("| 1 × rq | redis | 20 | 10–60 |", worker_report.markdown(PAGE, "workers.svg"))
+    def test_the_table_has_medians_and_ranges(self):
+        self.assertIn("| 1 × rq | redis | 20 | 10–60 |", worker_report.medians(PAGE))
 
     def test_a_requirement_needs_an_earlier_release(self):
         with self.assertRaisesRegex(Misuse, "--before"):
