@@ -102,10 +102,10 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add(
         "--require",
         nargs="?",
-        const="base",
+        const="minimum",
         choices=tuple(LEVELS),
         metavar="LEVEL",
-        help="exit 1 when a ratio is below base (the default level), must or goal",
+        help="exit 1 when a ratio is below this level: minimum (the default) or goal",
     )
     add("--limit", type=positive(float), help="minutes after which no further repetition starts (30; 5 with --quick)")
     add("--what", type=page_name, help="name of the report after its date (the systems)")

@@ -31,6 +31,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     choice("--only", type=names(tuple(PARTS)), default=tuple(PARTS), metavar="PARTS", help=f"some of {','.join(PARTS)} (all)")
     choice("--redraw", action="store_true", help="measure nothing: rewrite the tables and plots from the stored figures")
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
+    add("--before", metavar="PATH", help="the last release, which the part timelines compares with")
     add("--clients", default=".build/release/chaos-clients", metavar="PATH", help="the writers of the part failover")
     add(
         "--live",
@@ -45,7 +46,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
 
 
 def own_options(further: Sequence[str]) -> list[str]:
-    """Leaves out the options for the old program and the profile. They change no figure of the page, and name local files."""
+    """Leaves out the options for the old program and the profile. They name local files."""
     parser = argparse.ArgumentParser()
     for option in ("--before", "--before-members", "--profile", "--profile-members"):
         parser.add_argument(option)
@@ -56,7 +57,7 @@ def measure(name: str, options: argparse.Namespace, processes: Processes, work: 
     """Runs the very command that the page names."""
     part, described, others = PARTS[name], machine.describe(work), machine.BusyShare(processes.core_seconds)
     programs = ["--no-build", "--starling", options.starling, *(["--clients", options.clients] if name == "failover" else [])]
-    further = options.live if name == "live" else []
+    further = {"live": options.live, "timelines": ["--before", options.before] if options.before else []}.get(name, [])
     command = [sys.executable, str(Path(__file__).parent), *part.arguments.split(), *further, *programs, "--out", str(work / name)]
     process = processes.start(command, Path(os.devnull), stdout=None, stderr=None)
     status = process.wait()

@@ -9,7 +9,8 @@ from typing import TypedDict
 import bars
 import live
 import report
-from publish_parts import ETCD_PLAIN, ETCD_TLS, EVENTS, PARTS, Table, Tables
+from publish_parts import ETCD_PLAIN, ETCD_TLS, EVENTS, PARTS, SYSTEMS, TIMES_LAST_RELEASE, Table, Tables
+from requirements import LEVELS, OF_LAST_RELEASE
 
 FOLDER = Path("docs/benchmarks")
 RESULTS = FOLDER / "results.json"
@@ -34,16 +35,14 @@ PLOTS = {
     "live": ("How long members wait: less is better", "milliseconds", "{} members online", ("median, ms", "p99, ms")),
 }
 # The table, row and column, the minimum and the goal. Less is better where the goal is below the minimum.
-GOALS = (
-    ("write", "1", f"times {ETCD_TLS}", 1, 1.5),
-    ("write", "64", f"times {ETCD_TLS}", 5, 7),
-    ("write", "512", f"times {ETCD_TLS}", 8, 15),
-    ("write", "1", "times bare loop", 0.5, 0.9),
-    ("write", "64", "times bare loop", 0.5, 0.6),
-    ("write", "512", "times bare loop", 0.5, 0.6),
-    ("read", "512", f"times {ETCD_TLS}", 8, 15),
-    ("timelines", "an app's home timeline", "% of nginx", 14, 23),
-    ("timelines", "an app's new post", "% of nginx", 6, 8),
+GOALS: tuple[tuple[str, str, str, float, float], ...] = (
+    *(
+        (operation, str(clients), f"times {SYSTEMS[other]}", minimum, LEVELS["goal"][operation, other][clients])
+        for operation, other in (("write", "etcd-tls"), ("write", "bare"), ("read", "etcd-tls"))
+        for clients, minimum in LEVELS["minimum"][operation, other].items()
+    ),
+    ("timelines", "an app's home timeline", TIMES_LAST_RELEASE, OF_LAST_RELEASE, 1),
+    ("timelines", "an app's new post", TIMES_LAST_RELEASE, OF_LAST_RELEASE, 1),
     ("idle", "Starling", "times etcd", 1, 0.75),
 )
 # The page's names for the other systems, by their names in the reports.

@@ -13,6 +13,7 @@ from matrix import ratios, summarize
 Table = dict[str, dict[str, float]]  # by row and column
 Tables = dict[str, Table]  # by the name of their place on the page
 ETCD_TLS, ETCD_PLAIN = "etcd with TLS", "etcd without TLS"
+TIMES_LAST_RELEASE = "times the last release"
 SYSTEMS = {"starling": "Starling", "etcd": ETCD_PLAIN, "etcd-tls": ETCD_TLS, "bare": "bare loop", "nats": "NATS"}
 WORKERS = {"python": "Starling, Python", "javascript": "Starling, JavaScript", "celery": "Celery", "rq": "RQ"}
 EVENTS = {"kill": "the leader is killed", "transfer": "the leader hands over", "restart": "all servers restart in turn"}
@@ -79,8 +80,9 @@ def timeline_tables(report: Any) -> Tables:
     for what, rates in report["rates"].items():
         row = table[REQUESTS[what]] = {"requests a second": statistics.median(rates[timelines.AFTER])}
         if timelines.NGINX in rates:
-            pairs = zip(rates[timelines.AFTER], rates[timelines.NGINX], strict=True)
-            row["% of nginx"] = statistics.median(100 * ours / theirs for ours, theirs in pairs)
+            row["% of nginx"] = 100 * timelines.ratio(rates, timelines.NGINX)
+        if timelines.BEFORE in rates:
+            row[TIMES_LAST_RELEASE] = timelines.ratio(rates, timelines.BEFORE)
     return {"timelines": table}
 
 

@@ -58,7 +58,7 @@ def rate_rows(summary: dict[Cell, Summary]) -> Iterator[tuple[str, ...]]:
 def ratio_rows(runs: Sequence[Run], encrypted: bool) -> Iterator[tuple[str, ...]]:
     """Starling's ratios beside what the levels of `requirements` ask."""
     for operation, window, other, ratio in ratios(runs):
-        asked = [requirements.threshold(level, operation, window.sessions, other, encrypted) for level in ("base", "must", "goal")]
+        asked = [requirements.threshold(level, operation, window.sessions, other, encrypted) for level in requirements.LEVELS]
         yield (
             f"{operation}, {counted(window.sessions, 'session')}",
             f"starling / {other}",

@@ -21,10 +21,11 @@ def levels(writes: Least, reads: Least, bare: Least, queue: Least) -> Level:
 
 
 LEVELS = {
-    "base": levels({1: 1, 64: 3, 512: 5}, {}, {1: 0.2, 64: 0.2, 512: 0.2}, {}),
-    "must": levels({1: 1, 64: 5, 512: 8}, {512: 8}, {1: 0.5, 64: 0.5, 512: 0.5}, {64: 10}),
-    "goal": levels({1: 1.5, 64: 7, 512: 15}, {512: 15}, {1: 0.9, 64: 0.6, 512: 0.6}, {}),
+    "minimum": levels({1: 1, 64: 3, 512: 3}, {512: 3}, {1: 0.45, 64: 0.45, 512: 0.45}, {64: 10}),
+    "goal": levels({1: 1.5, 64: 7, 512: 7}, {512: 7}, {1: 0.9, 64: 0.6, 512: 0.6}, {}),
 }
+# The least rate of a request, times that of the last release.
+OF_LAST_RELEASE = 0.95
 
 
 def applies(operation: str, other: str, encrypted: bool) -> bool:

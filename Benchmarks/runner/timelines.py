@@ -18,11 +18,13 @@ import peer_nginx
 import report
 import wrk
 from cluster import Cluster
+from failure import Misuse
 from microblog import DOOR, MESSAGE, REST, SCRIPT, account, ask, load, sign_in
 from options import add_usual, positive
 from paired import fingerprint
 from processes import Processes, Say, pin
 from report import table
+from requirements import OF_LAST_RELEASE
 
 DESCRIPTION = """Has 64 clients ask the leader of three servers for the page, a member's Home, the public and the home timeline
 of the Mastodon API, and post there, among 100,000 posts of 500 users. With --before a second program is asked the same in turn.
@@ -53,8 +55,12 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--seconds", type=positive(int), default=3, help="how long a run lasts (3)")
     add("--repeats", type=positive(int), default=5, help="repetitions, the programs in turn (5)")
     add("--posts", type=positive(int), default=100_000, help="posts that are there (100000)")
+    add("--require", action="store_true", help=f"exit 1 if a rate is below {OF_LAST_RELEASE} times that of --before")
     add_usual(add, "timelines")
-    return parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
+    if options.require and not options.before:
+        raise Misuse("--require compares two programs: name the last release with --before")
+    return options
 
 
 class Side:
@@ -147,14 +153,17 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     }
     say("\n".join(comparison(rates)))
     say(f"written: {report.write(page, options.out)}")
-    return 0
+    return report.exit_status(missed(rates), options.require)
 
 
-def ratio(measured: dict[str, list[float]], other: str) -> str:
-    """The median of the pairs' ratios; nothing if the other was not measured."""
-    if other not in measured:
-        return ""
-    return f"{statistics.median(after / before for after, before in zip(measured[AFTER], measured[other], strict=True)):.2f}"
+def ratio(measured: dict[str, list[float]], other: str) -> float:
+    """The median of the pairs' ratios."""
+    return statistics.median(after / before for after, before in zip(measured[AFTER], measured[other], strict=True))
+
+
+def missed(rates: Rates) -> list[str]:
+    ratios = {what: ratio(measured, BEFORE) for what, measured in rates.items() if BEFORE in measured}
+    return [f"{what}: {found:.2f} of before, {OF_LAST_RELEASE} is required" for what, found in ratios.items() if found < OF_LAST_RELEASE]
 
 
 def comparison(rates: Rates) -> list[str]:
@@ -162,8 +171,7 @@ def comparison(rates: Rates) -> list[str]:
         (
             what,
             *(bars.figure(statistics.median(measured[name])) if name in measured else "" for name in (BEFORE, AFTER)),
-            ratio(measured, BEFORE),
-            ratio(measured, NGINX),
+            *(f"{ratio(measured, name):.2f}" if name in measured else "" for name in (BEFORE, NGINX)),
         )
         for what, measured in rates.items()
     ]

@@ -44,10 +44,10 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add(
         "--require",
         nargs="?",
-        const="must",
+        const="minimum",
         choices=tuple(LEVELS),
         metavar="LEVEL",
-        help="exit 1 when a ratio is below base, must (the default level) or goal",
+        help="exit 1 when a ratio is below this level: minimum (the default) or goal",
     )
     add("--limit", type=positive(float), default=30, help="minutes after which no further repetition starts (30)")
     add("--what", type=page_name, default="queue", help="name of the report after its date (queue)")

@@ -6,6 +6,7 @@ from unittest import mock
 import publish
 import publish_pages
 import publish_parts
+import timelines
 from failure import Failure
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -43,6 +44,11 @@ class PublishTest(unittest.TestCase):
         writes = {"1": {"times etcd with TLS": 0.5}, "64": {"times etcd with TLS": 6.0}}
         tables = {"write": writes, "idle": {"Starling": {"times etcd": 1.1}}}
         self.assertEqual([row[-1] for row in publish_pages.goals(tables) if row[-1] != "–"], ["**no**", "yes", "**no**"])
+
+    def test_timelines_are_judged_against_the_last_release(self):
+        rates = {timelines.HOME: {"after": [95], "before": [100]}, timelines.POST: {"after": [94], "before": [100]}}
+        tables = publish_parts.timeline_tables({"rates": rates})
+        self.assertEqual([row[-1] for row in publish_pages.goals(tables) if row[-1] != "–"], ["yes", "**no**"])
 
     def test_a_failed_part_keeps_its_figures_and_a_disturbed_one_is_named(self):
         options, said = publish.parse(["--only", "writes,live,idle", "--no-build", "--starling", sys.executable]), []

@@ -30,9 +30,8 @@ class Queue(unittest.TestCase):
 
     def test_ten_times_is_required_of_both(self):
         rows = [("queue", Window(64, 8), "etcd", 10.0), ("queue", Window(64, 8), "etcd-spread", 9.9)]
-        self.assertEqual(
-            requirements.misses("must", rows, True, ("queue",)), ["queues at 64 sessions: starling / etcd-spread is 9.90, 10 is required"]
-        )
+        missed = requirements.misses("minimum", rows, True, ("queue",))
+        self.assertEqual(missed, ["queues at 64 sessions: starling / etcd-spread is 9.90, 10 is required"])
 
 
 class Servers(unittest.TestCase):

@@ -14,34 +14,37 @@ def rows(etcd, bare):
     ]
 
 
+def missed_writes(measured, encrypted=False):
+    return misses("minimum", measured, encrypted, ("write",))
+
+
 class Requirements(unittest.TestCase):
     def test_exactly_the_thresholds_will_do(self):
-        self.assertEqual(misses("base", rows((1, 3, 5), (0.2, 0.2, 0.2)), False), [])
+        self.assertEqual(missed_writes(rows((1, 3, 3), (0.45, 0.45, 0.45))), [])
 
     def test_each_ratio_below_its_threshold_is_named(self):
-        sentences = misses("base", rows((1, 2.99, 5), (0.2, 0.2, 0.19)), False)
         self.assertEqual(
-            sentences,
+            missed_writes(rows((1, 2.99, 3), (0.45, 0.45, 0.44))),
             [
                 "writes at 64 sessions: starling / etcd is 2.99, 3 is required",
-                "writes at 512 sessions: starling / bare is 0.19, 0.2 is required",
+                "writes at 512 sessions: starling / bare is 0.44, 0.45 is required",
             ],
         )
 
     def test_what_was_not_measured_is_not_met(self):
         self.assertEqual(
-            misses("must", rows((1, 5, 8), (0.5, 0.5, 0.5)), False),
-            ["reads at 512 sessions: starling / etcd was not measured, 8 is required"],
+            misses("minimum", rows((1, 5, 8), (0.5, 0.5, 0.5)), False),
+            ["reads at 512 sessions: starling / etcd was not measured, 3 is required"],
         )
 
     def test_an_encrypted_starling_is_compared_with_an_encrypted_etcd(self):
-        both = [*rows((1, 3, 5), (0.2, 0.2, 0.2)), ("write", WINDOWS[1], "etcd-tls", 2.5)]
+        both = [*rows((1, 3, 5), (0.5, 0.5, 0.5)), ("write", WINDOWS[1], "etcd-tls", 2.5)]
         self.assertEqual(
-            misses("base", both, True),
+            missed_writes(both, encrypted=True),
             [
                 "writes at 1 sessions: starling / etcd-tls was not measured, 1 is required",
                 "writes at 64 sessions: starling / etcd-tls is 2.50, 3 is required",
-                "writes at 512 sessions: starling / etcd-tls was not measured, 5 is required",
+                "writes at 512 sessions: starling / etcd-tls was not measured, 3 is required",
             ],
         )
 

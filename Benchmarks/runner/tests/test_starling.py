@@ -110,7 +110,7 @@ class Page(unittest.TestCase):
     def test_the_page_has_rates_ratios_and_a_warning(self):
         text = "\n".join(report.matrix_tables(self.page(others=0.11)))
         self.assertIn("| write, 64 sessions, 8 connections | etcd | 300 | 300–300 | 1.50 | 2.50 | 11 % |", text)
-        self.assertIn("| write, 64 sessions | starling / etcd | 3.00 | 3 | 5 | 7 |", text)
+        self.assertIn("| write, 64 sessions | starling / etcd | 3.00 | 3 | 7 |", text)
         self.assertIn("something else used the machine", text)
 
     def test_a_run_on_an_idle_machine_carries_no_warning(self):
