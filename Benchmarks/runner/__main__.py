@@ -12,6 +12,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Never
 
+import burst
 import costly
 import delayed
 import failover
@@ -114,6 +115,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "paired": (paired.parse, paired.run),
     "failover": (failover.parse, failover.run),
     "live": (live.parse, live.run),
+    "burst": (burst.parse, burst.run),
     "open-pages": (open_pages.parse, open_pages.run),
     "mix": (mix.parse, mix.run),
     "large": (large.parse, large.run),

@@ -12,7 +12,7 @@ from pathlib import Path
 import machine
 import report
 from cluster import Cluster
-from failure import Failure
+from failure import Failure, Misuse
 from live_club import POSTS_FOR_ALL, SECTION, SECTION_POSTS, TEAM, TEAM_POSTS
 from live_members import FOLLOWS
 from live_round import PAUSE_SECONDS, Round, measure
@@ -22,13 +22,15 @@ from paired import fingerprint
 from processes import Processes, Say
 from servers import tail
 
-MOST_MILLISECONDS = 100
+MOST_MILLISECONDS, MOST_EVENT_MILLISECONDS = 100, 1000
 # The search ends when the next number of members that failed is at most this many times the result.
 PRECISION = 1.15
-DESCRIPTION = f"""Finds how many members three servers carry while 99 in 100 requests take under {MOST_MILLISECONDS} ms, and none fails.
+DESCRIPTION = f"""Finds how many members three servers carry while 99 in 100 requests take under {MOST_MILLISECONDS} ms, none fails, no
+stream is closed, and each timed post reaches its readers' apps within {MOST_EVENT_MILLISECONDS:,} ms. One post is timed each second.
 Half of the members use the pages, and half an app. Each follows {FOLLOWS} others, has a stream open, and acts every {PAUSE_SECONDS} seconds
 on average: reads, likes, posts or moves the marker. The search tries the numbers in --members until one fails, and doubles the last
-if none does. Then it halves the gap. Takes about five minutes for each program."""
+if none does. Then it halves the gap. Exits with 1 if every round had a failure or a closed stream. Takes about five minutes for each
+program."""
 CLUB = f"""a club's load: of ten new posts, {TEAM_POSTS} go to a group of {TEAM}, {SECTION_POSTS} to a group of {SECTION}, and
 {POSTS_FOR_ALL} to all members"""
 
@@ -38,11 +40,14 @@ class Page(report.Page):
     rounds_before: list[Round]
 
 
-def member_counts(text: str) -> list[int]:
-    counts = sorted(map(int, text.split(",")))
-    if counts[0] <= FOLLOWS:
+def member_count(text: str) -> int:
+    if int(text) <= FOLLOWS:
         raise argparse.ArgumentTypeError(f"a round needs more than {FOLLOWS} members, because each follows so many")
-    return counts
+    return int(text)
+
+
+def member_counts(text: str) -> list[int]:
+    return sorted(map(member_count, text.split(",")))
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -57,12 +62,20 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--posts", type=positive(int), default=20_000, help="older posts by other people (20000)")
     add("--profile", metavar="FILE", help="add a round that does not count, and let perf write the servers' samples to this file")
     add("--profile-members", type=positive(int), metavar="N", help="members in that round (the most that were carried)")
+    add("--require", type=positive(float), metavar="RATIO", help="exit 1 unless so many times the members of --before are carried")
     add_usual(add, "live")
-    return parser.parse_args(arguments)
+    options = parser.parse_args(arguments)
+    if options.require and not options.before:
+        raise Misuse("--require compares two programs: name the earlier one with --before")
+    return options
+
+
+def is_whole(one: Round) -> bool:
+    return not one["failures"] and not one["closed"]
 
 
 def is_carried(one: Round) -> bool:
-    return one["p99"] < MOST_MILLISECONDS and not one["failures"]
+    return is_whole(one) and one["p99"] < MOST_MILLISECONDS and one["event"] < MOST_EVENT_MILLISECONDS
 
 
 def carried(rounds: Sequence[Round]) -> int:
@@ -101,7 +114,7 @@ def sampling(cluster: Cluster, file: str) -> Iterator[None]:
 
 def verdict(rounds: Sequence[Round]) -> str:
     if not carried(rounds):
-        return "No round was fast enough."
+        return "No round was fast enough." if any(map(is_whole, rounds)) else "Every round had a failure or a closed stream."
     return f"Three servers carry {'at least ' if all(map(is_carried, rounds)) else ''}{carried(rounds):,} active members."
 
 
@@ -122,6 +135,8 @@ def table(rounds: Sequence[Round]) -> list[str]:
         "p50, ms": "{median:.1f}",
         "p99, ms": "{p99:.0f}",
         "failures": "{failures}",
+        "latest event, ms": "{event:.0f}",
+        "closed streams": "{closed}",
         "cores of the servers": "{server_cores:.2f}",
         "their µs a second for each member": "{each:.0f}",
         "cores of the load": "{load_cores:.2f}",
@@ -161,4 +176,6 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         size = options.profile_members or carried(rounds) or rounds[-1]["members"]
         say(table([measure(site, size, options.seconds, lambda: sampling(site.cluster, options.profile))])[-1])
         say(f"read the profile with: perf report --stdio -i {shlex.quote(options.profile)} | swift demangle --simplified")
-    return 0 if carried(rounds) else 1
+    if options.require and not 0 < options.require * carried(before) <= carried(rounds):
+        return report.exit_status([f"{options.require:g} times the members of before are required"], required=True)
+    return 0 if any(map(is_whole, rounds)) else 1

@@ -72,12 +72,16 @@ class OpenStreams:
         self.connections[connection.fileno()] = connection
         self.poll.register(connection, select.EPOLLIN)
 
+    def note(self, stream: int, part: bytes) -> None:
+        """A subclass may look at the events."""
+
     def read_batch(self) -> None:
         for number, _ in self.poll.poll(0, self.BATCH):
             try:
                 part = self.connections[number].recv(1 << 16)
             except ConnectionError:
                 part = b""
+            self.note(number, part)
             if not part or part.endswith(LAST_CHUNK):
                 self.ended += 1
                 self.connections.pop(number).close()

@@ -77,7 +77,10 @@ class Member:
         for _ in range(2):
             await self.post_by_app({})
         if not self.has_app:
-            self.form_token = re.findall(r'name="?token"? value="?([^"\s>]+)', (await self.ask("/bookmarks")).text())[0]
+            await self.read_form_token()
+
+    async def read_form_token(self) -> None:
+        self.form_token = re.findall(r'name="?token"? value="?([^"\s>]+)', (await self.ask("/bookmarks")).text())[0]
 
     async def follow(self, members: list["Member"]) -> None:
         """One transaction saves the time of fifty requests."""

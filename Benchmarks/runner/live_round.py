@@ -11,11 +11,14 @@ from typing import TypedDict
 
 from failure import Failure
 from live_connections import OpenStreams
+from live_events import TimedPosts
 from live_members import ACTIONS, Member
 from live_site import LiveSite, for_each
 from samples import percentile
 
 PAUSE_SECONDS, WARM_SECONDS, PATIENCE_SECONDS = 10, 2, 5
+# After the load, a timed post that is still missing counts as lost after so long.
+EVENT_PATIENCE_SECONDS = 20
 REQUEST_ERRORS = (Failure, OSError, EOFError)
 
 
@@ -25,6 +28,8 @@ class Round(TypedDict):
     median: float  # milliseconds
     p99: float
     failures: int
+    event: float  # the longest milliseconds until a timed post was in a reader's stream
+    closed: int  # streams that the servers have ended
     server_cores: float
     load_cores: float
 
@@ -58,19 +63,45 @@ class Load:
         if is_measured:
             self.milliseconds += [1000 * (end - start) for start, end in zip([due, *ends], ends, strict=False)]
 
-    async def play(self, members: Sequence[Member], streams: OpenStreams, seconds: float) -> None:
+    async def post_on_time(self, timed: TimedPosts, number: int, due: float) -> None:
+        await asyncio.sleep(due - time.monotonic())
+        try:
+            async with asyncio.timeout(PATIENCE_SECONDS):
+                await timed.post(number, due)
+        except REQUEST_ERRORS as error:
+            self.failures.append(f"timed post: {error!r}")
+
+    async def play(self, members: Sequence[Member], streams: OpenStreams, timed: TimedPosts, seconds: float) -> None:
         actions = list(schedule(len(members), WARM_SECONDS + seconds))
-        listening, began = asyncio.create_task(streams.listen()), time.monotonic()
+        listening, began = [asyncio.create_task(some.listen()) for some in (streams, timed)], time.monotonic()
         async with asyncio.TaskGroup() as group:
+            for number, due in enumerate(timed.seconds):
+                group.create_task(self.post_on_time(timed, number, began + due))
             for due, number, action in actions:
                 if (rest := began + due - time.monotonic()) > 0:
                     await asyncio.sleep(rest)
                 group.create_task(self.act(members[number], action, began + due, due >= WARM_SECONDS))
-        listening.cancel()
-        self.failures += ["a stream has ended"] * streams.ended
+        await timed.wait(EVENT_PATIENCE_SECONDS)
+        for task in listening:
+            task.cancel()
 
 
-def measure(site: LiveSite, size: int, seconds: float, observer: Callable[[], AbstractContextManager[None]] = nullcontext) -> Round:
+def post_each_second(site: LiveSite, size: int, seconds: float) -> TimedPosts:
+    """One member posts to their team, or else to their followers. The readers are those who use an app, at all servers."""
+    members = site.members[:size]
+    number, author = next((number, member) for number, member in enumerate(members) if member.has_app)
+    readers = [member for member in members if member.has_app and (member is author or author in member.neighbours)]
+    word = site.club.team_word(number) if site.club else ""
+    return TimedPosts(author, word, readers, [WARM_SECONDS + second for second in range(math.ceil(seconds))])
+
+
+def measure(
+    site: LiveSite,
+    size: int,
+    seconds: float,
+    observer: Callable[[], AbstractContextManager[None]] = nullcontext,
+    timed: TimedPosts | None = None,
+) -> Round:
     """Lets the first `size` members use the site. The observer is active while they act."""
 
     def clocks() -> list[float]:
@@ -78,15 +109,20 @@ def measure(site: LiveSite, size: int, seconds: float, observer: Callable[[], Ab
 
     site.grow(size)
     members, load = site.members[:size], Load()
-    with closing(OpenStreams()) as streams:
-        asyncio.run(for_each(members, lambda member: load.open_stream(member, streams)))
+    posts = timed or post_each_second(site, size, seconds)
+    with closing(OpenStreams()) as streams, closing(posts):
+        asyncio.run(for_each(members, lambda member: load.open_stream(member, posts if member in posts.readers else streams)))
         # A collection of all these objects would count as the servers' delay.
         gc.freeze()
         with observer():
             before = clocks()
-            asyncio.run(load.play(members, streams, seconds))
+            asyncio.run(load.play(members, streams, posts, seconds))
+            event = posts.longest_milliseconds()
             took, servers, own = (end - start for start, end in zip(before, clocks(), strict=True))
     site.cluster.check()
+    closed = streams.ended + posts.ended
+    if posts.missing and not closed:
+        load.failures.append(f"{posts.missing} events have not arrived")
     if load.failures:
         site.cluster.say(f"  first failure: {load.failures[0]}")
     times = sorted(load.milliseconds) or [math.inf]
@@ -96,6 +132,8 @@ def measure(site: LiveSite, size: int, seconds: float, observer: Callable[[], Ab
         median=percentile(times, 0.5),
         p99=percentile(times, 0.99),
         failures=len(load.failures),
+        event=event,
+        closed=closed,
         server_cores=servers / took,
         load_cores=own / took,
     )

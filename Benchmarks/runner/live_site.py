@@ -1,4 +1,4 @@
-"""The servers and members of script/bench live and script/bench open-pages."""
+"""The servers and members of script/bench live, burst and open-pages."""
 
 import argparse
 import asyncio
@@ -14,6 +14,8 @@ from processes import exact_processor_seconds
 
 # Writes that arrive together share a sync and a round of replication.
 AT_ONCE = 96
+# It gives the admin an address that no member has.
+ADMIN_NUMBER = 60_000
 
 
 async def for_each(members: Sequence[Member], step: Callable[[Member], Awaitable[None]]) -> None:
@@ -37,7 +39,8 @@ class LiveSite:
         cluster.wait_ready()
         program = argparse.Namespace(starling=cluster.program)
         load(program, cluster.processes, cluster, older_posts)
-        account(program, cluster, f"http://127.0.0.1:{cluster.http_port(cluster.leader())}")
+        self.admin = Member(ADMIN_NUMBER, self.ports[0], has_app=True)
+        self.admin.key = account(program, cluster, f"http://127.0.0.1:{cluster.http_port(cluster.leader())}")
         cluster.planned.operate("admin", "sign-up", "open")
         if is_club:
             cluster.planned.operate("admin", "group", "creators", "members")

@@ -9,7 +9,7 @@ from typing import TypedDict
 import bars
 import live
 import report
-from publish_parts import ETCD_PLAIN, ETCD_TLS, EVENTS, PARTS, SYSTEMS, TIMES_LAST_RELEASE, Table, Tables
+from publish_parts import CLOSED_STREAMS, ETCD_PLAIN, ETCD_TLS, EVENTS, LATEST_EVENT, PARTS, SYSTEMS, TIMES_LAST_RELEASE, Table, Tables
 from requirements import LEVELS, OF_LAST_RELEASE
 
 FOLDER = Path("docs/benchmarks")
@@ -17,6 +17,7 @@ RESULTS = FOLDER / "results.json"
 PAGES = (FOLDER / "README.md", Path("README.md"), Path("Benchmarks/README.md"))
 PLACE = re.compile(r"(<!-- figures: ([a-z-]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 UNMEASURED = "Not measured yet: run `script/bench publish`."
+WITHOUT_CLUB = "**These figures are from an earlier load:** all posts were public, there were no groups, and no event was timed."
 # The heading of each table's first column.
 SUBJECTS = {
     **dict.fromkeys(("write", "read", "queue"), "clients"),
@@ -92,9 +93,14 @@ def peers(result: Result) -> str:
     return ", ".join(f"{PEERS[name]} {VERSION.findall(text)[0]}" for name, text in result["versions"].items() if name in PEERS)
 
 
+def is_carried(row: dict[str, float]) -> bool:
+    is_prompt = row["p99, ms"] < live.MOST_MILLISECONDS and row.get(LATEST_EVENT, 0) < live.MOST_EVENT_MILLISECONDS
+    return is_prompt and not row["failed requests"] and not row.get(CLOSED_STREAMS)
+
+
 def headlines(tables: Tables, etcd: str) -> Iterator[tuple[str, str]]:
     rounds = tables.get("live", {})
-    if carried := [size for size, row in rounds.items() if row["p99, ms"] < live.MOST_MILLISECONDS and not row["failed requests"]]:
+    if carried := [size for size, row in rounds.items() if is_carried(row)]:
         yield f"members online at once, with 99 % of their requests under {live.MOST_MILLISECONDS} ms", carried[-1]
     if killed := tables.get("failover", {}).get(EVENTS["kill"]):
         yield f"longest pause of writes in {killed['trials']} kills of the leading server", f"{figure(killed['longest pause, ms'])} ms"
@@ -128,6 +134,8 @@ def files(root: Path, results: Results) -> dict[Path, str]:
     """The text that each page and plot has with these results."""
     tables = {name: table for result in results.values() for name, table in result["tables"].items()}
     places = {name: table_lines(name, tables[name]) if name in tables else [] for name in SUBJECTS}
+    if "live" in results and "--club" not in results["live"]["command"].split():
+        places["live"] += ["", WITHOUT_CLUB]
     main = list(headlines(tables, peers(results["writes"]) if "writes" in results else ""))
     places["headlines"] = report.table(("three servers and their load on one machine", "result"), main) if main else []
     places["goals"] = report.table(("what", "unit", "minimum", "goal", "minimum met"), goals(tables), ["---"] * 2 + ["---:"] * 3)

@@ -14,6 +14,7 @@ Table = dict[str, dict[str, float]]  # by row and column
 Tables = dict[str, Table]  # by the name of their place on the page
 ETCD_TLS, ETCD_PLAIN = "etcd with TLS", "etcd without TLS"
 TIMES_LAST_RELEASE = "times the last release"
+LATEST_EVENT, CLOSED_STREAMS = "latest event, ms", "closed streams"
 SYSTEMS = {"starling": "Starling", "etcd": ETCD_PLAIN, "etcd-tls": ETCD_TLS, "bare": "bare loop", "nats": "NATS"}
 WORKERS = {"python": "Starling, Python", "javascript": "Starling, JavaScript", "celery": "Celery", "rq": "RQ"}
 EVENTS = {"kill": "the leader is killed", "transfer": "the leader hands over", "restart": "all servers restart in turn"}
@@ -67,6 +68,7 @@ def failover_tables(report: Any) -> Tables:
 
 def live_tables(report: Any) -> Tables:
     columns = {"rate": "requests a second", "median": "median, ms", "p99": "p99, ms", "failures": "failed requests"}
+    columns |= {"event": LATEST_EVENT, "closed": CLOSED_STREAMS}
     rounds = sorted(report["rounds"], key=lambda one: one["members"])
     table: Table = {}
     for one in rounds:
@@ -114,7 +116,7 @@ def idle_tables(report: Any) -> Tables:
 PARTS = {
     "writes": Part("--seconds 5 --repeats 3", matrix_tables),
     "failover": Part("failover --kills 10 --transfers 10 --restarts 2", failover_tables),
-    "live": Part("live", live_tables),
+    "live": Part("live --club", live_tables),
     "timelines": Part("timelines --nginx --seconds 5 --repeats 3", timeline_tables),
     "groups": Part("groups", group_tables),
     "queue": Part("queue --only starling,nats --windows 2x1,32x4,128x16 --seconds 5 --repeats 3", matrix_tables),

@@ -1,5 +1,4 @@
 import asyncio
-import json
 import socket
 import time
 import unittest
@@ -9,15 +8,15 @@ from unittest import mock
 import live
 import live_round
 from failure import Failure
-from live_club import EVERYBODY, Club
-from live_connections import LAST_CHUNK, OpenStreams, Reply, exchange
+from live_connections import LAST_CHUNK, OpenStreams, exchange
+from live_events import TimedPosts
 from live_members import ACTIONS, Member
 
 
-def search(capacity, failures=0, first_sizes=(500,)):
+def search(capacity, first_sizes=(500,), **faults):
     rounds = []
     while size := live.next_size(rounds, first_sizes):
-        rounds.append({"members": size, "p99": 99 if size <= capacity else 100, "failures": failures})
+        rounds.append({"members": size, "p99": 99 if size <= capacity else 100, "failures": 0, "event": 999, "closed": 0, **faults})
     return rounds
 
 
@@ -33,8 +32,12 @@ class LiveTest(unittest.TestCase):
         self.assertEqual([one["members"] for one in rounds], [500, 2000, 2500, 2250])
         self.assertIn("The ratio is 2.67.", live.comparison(rounds, search(750)))
 
-    def test_quick_failures_carry_nobody(self):
-        self.assertEqual(live.verdict(search(1000, failures=1)), "No round was fast enough.")
+    def test_quick_failures_and_closed_streams_carry_nobody(self):
+        for fault in ("failures", "closed"):
+            self.assertEqual(live.verdict(search(1000, **{fault: 1})), "Every round had a failure or a closed stream.")
+
+    def test_late_events_carry_nobody(self):
+        self.assertEqual(live.verdict(search(1000, event=1000)), "No round was fast enough.")
 
     def test_says_if_it_has_not_found_the_limit(self):
         self.assertIn("at least 1,000", live.verdict(search(5000)[:2]))
@@ -74,24 +77,13 @@ class ConnectionTest(unittest.TestCase):
                 streams.read_batch()
                 self.assertEqual(streams.ended, ended)
 
-
-class ClubTest(unittest.TestCase):
-    def test_neighbours_share_all_groups_although_they_join_in_different_rounds(self):
-        groups = {}
-
-        async def ask(member, path, body):
-            if isinstance(body, str):
-                groups[path.split("/")[-2]] += json.loads(body)["names"]
-                return None
-            groups[body["title"]] = [member.name]
-            return Reply("", json.dumps({"id": body["title"], "name": body["title"]}).encode())
-
-        club, members = Club(), [Member(number, 0, has_app=True) for number in range(300)]
-        with mock.patch.object(Member, "ask", ask), mock.patch.object(Club, "check_form"):
-            asyncio.run(club.admit(members[:60], 0))
-            asyncio.run(club.admit(members, 60))
-        self.assertEqual(sorted(map(len, groups.values())), [25] * 12 + [50, 250])
-        for member in members:
-            self.assertEqual((len(member.audiences), len(member.neighbours)), (10, 25))
-            for audience in set(member.audiences) - {EVERYBODY}:
-                self.assertLessEqual({other.name for other in member.neighbours}, set(groups[audience.word]))
+    def test_times_a_post_until_it_is_whole_in_the_stream(self):
+        reader = Member(1, 0, has_app=True)
+        with closing(TimedPosts(reader, "", [reader], [0])) as posts:
+            posts.add(self.client)
+            posts.due[12] = time.monotonic() - 2
+            for part, missing in ((f"data: {posts.prefix}1", 1), ("2x", 0), (f"{posts.prefix}12x again", 0)):
+                self.server.sendall(part.encode())
+                posts.read_batch()
+                self.assertEqual(posts.missing, missing)
+                self.assertGreaterEqual(posts.longest_milliseconds(), 2000)

@@ -22,9 +22,9 @@ class PublishTest(unittest.TestCase):
         self.assertLessEqual(set(publish_pages.SUBJECTS), places)
 
     def test_the_headline_counts_no_round_that_was_slow_or_had_a_failure(self):
-        measured = ((2000, 100, 0), (1000, 99, 0), (500, 20, 0), (1500, 50, 1))
-        usual = {"rate": 1, "median": 1, "server_cores": 1, "load_cores": 0.1}
-        rounds = [{**usual, "members": members, "p99": p99, "failures": failures} for members, p99, failures in measured]
+        measured = {2000: {"p99": 100}, 1000: {}, 500: {}, 1500: {"failures": 1}, 1600: {"event": 1000}, 1700: {"closed": 1}}
+        usual = {"rate": 1, "median": 1, "server_cores": 1, "load_cores": 0.1, "p99": 99, "failures": 0, "event": 999, "closed": 0}
+        rounds = [{**usual, "members": members, **change} for members, change in measured.items()]
         tables = publish_parts.live_tables({"rounds": rounds})
         self.assertEqual([figure for _, figure in publish_pages.headlines(tables, "")], ["1,000"])
 
