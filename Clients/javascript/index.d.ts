@@ -135,7 +135,12 @@ export interface Client extends Tuplespace {
     /** Returns a rate limiter that allows `calls` calls (up to 900) in `seconds` seconds. All clients that pass the same arguments share the limit. */
     limiter(name: string, calls: number, seconds: number): Limiter;
     openSession(options?: { timeout?: number; leaving?: readonly FailureTuple[] }): Promise<TupleSession>;
-    /** Stops this client's workers, and releases all tuples and locks that it holds. */
+    /**
+     * Stops this client's workers as `Queue.stop` does, and waits for them. Then it releases all tuples and locks that it holds. Meanwhile, a new `work` takes no job.
+     *
+     * In a job's function or in `onFailure`, it resolves once the cluster knows of the stop, and the client closes after its last job. So it does wherever
+     * stacks do not show async callers, as in Firefox.
+     */
     close(): Promise<void>;
 }
 
@@ -376,6 +381,7 @@ export interface JobState {
 /** A failed attempt, as `onFailure` gets it. `JSON.stringify` writes its id as a string. */
 export interface JobFailure {
     readonly queue: string;
+    /** The id that `add` has returned, as in `failed`: also for a later step of a chain, and for a retried job. */
     readonly id: bigint;
     readonly job: string;
     readonly headers: { readonly [name: string]: string };
@@ -408,10 +414,18 @@ export interface HeldJob extends Held<[string, Pattern<string>]> {
     readonly attempt: number;
     /** The headers that the job was added with. */
     readonly headers: { readonly [name: string]: string };
-    /** Aborted when another worker has the job, or the job is cancelled or has exceeded its `limit`. Outside of `work`: when its session has expired. */
+    /** Aborted when another worker has the job, or it is cancelled or has exceeded its `limit` or the `grace`. Outside of `work`: when its session has expired. */
     readonly signal: AbortSignal;
     /** Reports the job's progress, which `queue.progress` returns. */
     readonly progress: (text: string) => Promise<void>;
+    /**
+     * Atomically ends the job, runs the steps and stores a result, as in `finish({ write: … }, { result: "paid" })`. The function's return value is then dropped.
+     * The result is empty by default, unless a step writes to the queue's results itself.
+     * @throws {StarlingError} `statement-failed` if a step fails: the job is still held. Also if its id already has a result: the job has then ended without the steps
+     */
+    finish(...steps: Step[] | [...Step[], { result: string }]): Promise<void>;
+    /** Like `finish`. But if a step fails, or the id already has a result, it ends the job without the steps, and resolves to false. */
+    finishUnlessDone(...steps: Step[] | [...Step[], { result: string }]): Promise<boolean>;
 }
 
 export interface WorkOptions extends Waiting {
@@ -421,7 +435,7 @@ export interface WorkOptions extends Waiting {
     concurrency?: number;
     /** The seconds that one attempt may take. */
     limit?: number;
-    /** The seconds that jobs may go on after SIGTERM or `stop`. Their signals are then aborted, and they return without using an attempt. */
+    /** The seconds that jobs may go on after `stop`, `close` or SIGTERM. Their signals are then aborted, and they return without using an attempt. */
     grace?: number;
     /** The seconds for which results are kept. Default: a week. */
     keep?: number;
@@ -438,7 +452,7 @@ export interface WorkOptions extends Waiting {
 export interface Queue {
     /**
      * Adds a job. If a job with the same `unique` key is waiting or running, it adds nothing, and returns that job's id.
-     * @returns the job's id, which you can pass to `result`
+     * @returns the job's id, which you can pass to `wait` and `state`
      */
     add(job: string, options?: JobOptions & Later & { unique?: string }): Promise<bigint>;
     /** Adds many jobs in order, with few requests. */
@@ -477,11 +491,11 @@ export interface Queue {
      * Calls `make` for each job, and stores its result, until no job has arrived for `timeout` (default: forever). Without `attempts`, an error of `make` puts
      * the job back, up to its fifth failure, and `work` throws it. A job may run again if its worker died, but only one result is kept.
      *
-     * After `stop`, or after SIGTERM if the program has no handler of its own, it finishes the running jobs and ends.
+     * After `stop` or `close`, or after SIGTERM if the program has no handler of its own, it finishes the running jobs and ends.
      * @returns the number of stored results
      */
     work(make: (job: string, held: HeldJob) => string | null | void | Promise<string | null | void>, options?: WorkOptions): Promise<number>;
-    /** Makes all `work` calls of this object end after their running jobs. */
+    /** Makes the client's workers of this queue take no more jobs, and end after the running ones or their `grace`. A kill then costs those jobs no attempt. */
     stop(): void;
     /** Stops all workers from taking jobs until `resume`, including those of other programs. */
     pause(): Promise<void>;

@@ -11,6 +11,7 @@ import { Session } from "./session.js";
 import { Space } from "./space.js";
 import { SessionStore, Store } from "./store.js";
 import { decodeResults, encodeTransaction } from "./transactions.js";
+import { Workers } from "./workers.js";
 
 /** @typedef {import("./transactions.js").Alternative} Alternative */
 /** @typedef {import("./session.js").FailureTuple} FailureTuple */
@@ -47,6 +48,8 @@ export class Tuplespace {
 
 /** A client of one cluster. Create one with `connect`. */
 export class Client extends Tuplespace {
+    #workers = new Workers();
+
     /**
      * @param {Store} store
      * @param {Logger} logger
@@ -58,7 +61,7 @@ export class Client extends Tuplespace {
 
     /** @param {string} name */
     queue(name) {
-        return new Queue(this, name);
+        return new Queue(this, name, this.#workers);
     }
 
     /**
@@ -101,9 +104,9 @@ export class Client extends Tuplespace {
         return new Client(new Store(outage.through(this.store.servers), this.store.sessionTimeout), this.logger);
     }
 
-    /** Stops the workers of this client and ends all its sessions, so that its held tuples return to their spaces. */
+    /** Stops the workers of this client, and waits for them. Then it ends all its sessions, so that its held tuples return to their spaces. */
     async close() {
-        await this.store.close();
+        await this.#workers.close(() => this.store.close());
     }
 
     /**

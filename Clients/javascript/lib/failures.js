@@ -1,5 +1,7 @@
 import { StarlingError } from "./errors.js";
 import { withJSON } from "./job.js";
+import { Space } from "./space.js";
+import { any } from "./templates.js";
 import { whole } from "./values.js";
 
 // Describes the failures of jobs, for the cluster, the log and the program.
@@ -24,6 +26,18 @@ export async function tellNotice({ logger, queue }, { kind, schedule, error, id,
     if (kind !== "died") return;
     if (attempt) await report(withJSON({ queue, id: BigInt(id), job, headers, attempt, error: cancelled ? cancellation() : error, retryIn }));
     if (!attempt || retryIn !== null) logger.warn(`starling: job ${id} of queue "${queue}" runs again, because its worker died`);
+}
+
+/**
+ * Gives the failure of a chain's later step the id that `add` has returned. It reads the same link as the verb `failed`, so both keep the step's id if there
+ * is none, as with servers of 0.4.0.
+ * @param {import("./verbs.js").Verbs} verbs
+ * @param {JobFailure} failure
+ * @returns {Promise<JobFailure>}
+ */
+export async function withAddedId({ store, queue }, failure) {
+    const link = await new Space(store, `${queue} control`).read(["chain", any(BigInt), failure.id, any, any]).catch(() => null);
+    return link ? withJSON({ ...failure, id: link[1] }) : failure;
 }
 
 /**

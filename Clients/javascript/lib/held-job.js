@@ -1,7 +1,7 @@
 import { later, now, since } from "./clock.js";
 import { isCode, StarlingError } from "./errors.js";
 import { cancellation, describe, tracebackOf } from "./failures.js";
-import { withJSON } from "./job.js";
+import { checkedResult, withJSON, writesResult } from "./job.js";
 import { promptSignal } from "./lease.js";
 import { FULL } from "./replies.js";
 import { isAnswer, isOverload } from "./session.js";
@@ -11,6 +11,7 @@ import { whole } from "./values.js";
 
 /** @typedef {import("./transactions.js").Step} Step */
 /** @typedef {import("./verbs.js").Fields} Fields */
+/** @typedef {Step | { result: unknown }} Ending a step, or the job's result after the last step */
 
 /** Seconds between two checks of whether a running job was cancelled. */
 const WATCHING = 1;
@@ -30,20 +31,26 @@ export class HeldJob {
     #place;
     #session;
     #ticket;
+    #keep;
     #hasDroppedProgress = false;
     /** The cluster's reply to the job's ending, once that has begun. A refused ending leaves none. */
     ending = /** @type {Promise<Fields> | undefined} */ (undefined);
+    /** The result that was last sent. */
+    result = /** @type {string | undefined} */ (undefined);
 
     /**
      * @param {import("./place.js").Place} place
-     * @param {Fields} taken the reply of a take
+     * @param {Fields} taken the reply of a take, and the worker's `keep`
      * @param {import("./session.js").Session} session the one that holds the job
      */
-    constructor(place, { ticket, id, job, priority, options, attempt }, session = /** @type {any} */ (place.session)) {
+    constructor(place, { ticket, id, job, priority, options, attempt, keep }, session = /** @type {any} */ (place.session)) {
         this.#place = place;
         this.#session = session;
         this.#ticket = ticket;
+        this.#keep = keep;
         this.id = BigInt(id);
+        /** Whether the result is filed under another id, as for a later step of a chain. */
+        this.hasOtherId = (options?.id ?? id) !== id;
         this.fields = /** @type {any} */ (options ? ["job", job, priority, options] : ["job", job]);
         this.attempt = /** @type {number} */ (attempt);
         this.headers = /** @type {Record<string, string>} */ (Object.fromEntries(Object.entries(options?.headers ?? {}).filter(([, text]) => typeof text === "string")));
@@ -56,7 +63,7 @@ export class HeldJob {
     }
 
     /**
-     * From now on, aborts the signal if the job is cancelled, late or with another worker, or if the client is closed.
+     * From now on, aborts the signal if the job is cancelled, late or with another worker.
      * @param {number} [seconds] the time limit
      * @param {AbortSignal} [grace] ends the attempt with its reason
      * @returns {() => void} to call when the attempt is over
@@ -71,7 +78,6 @@ export class HeldJob {
         // The timer keeps Node running, because the job may wait for something that never happens. It may fire slightly early, and nothing checks again later,
         // so it ends the attempt without reading the clocks.
         const stop = later(seconds, end);
-        const forget = onAbort(session.lost, () => session.isEnded && !this.ending && controller.abort(loss()));
         const forgetGrace = onAbort(grace, () => controller.abort(grace?.reason));
         let isWatched = true;
         const look = async () => {
@@ -88,7 +94,6 @@ export class HeldJob {
         if (seconds < Infinity) session.keepFor(seconds);
         return () => {
             isWatched = false;
-            forget();
             forgetGrace();
             stop();
             stopLooking();
@@ -116,30 +121,37 @@ export class HeldJob {
         await this.finish();
     }
 
-    /** @param {...Step} steps */
+    /** @param {...Ending} steps */
     async finish(...steps) {
         await this.#finish(steps, []);
     }
 
-    /** @param {...Step} steps */
+    /** @param {...Ending} steps */
     async finishUnlessDone(...steps) {
         return await this.#finish(steps, ["statement-failed"]);
     }
 
     /**
-     * @param {Step[]} steps
+     * @param {Step[]} given the steps, and perhaps the result
      * @param {string[]} done codes of errors after which the job ends without its steps
      */
-    async #finish(steps, done) {
-        const fields = { steps: steps.map(encodeStep) };
+    async #finish(given, done) {
+        const hasResult = Object.keys(given.at(-1) ?? {}).join() === "result";
+        const steps = hasResult ? given.slice(0, -1) : given;
+        const [encoded, own] = [steps.map(encodeStep), hasResult ? checkedResult(given.at(-1)?.result) : undefined];
+        const { verbs } = this.#place;
+        const result = own ?? (writesResult(steps, verbs.queue) ? undefined : "");
         const { status, refusal } = await this.#end(() =>
-            this.#send("finish", fields).catch(async (refusal) => {
+            this.#sendFinish({ steps: encoded, result }).catch(async (refusal) => {
                 if (!isCode(refusal, ...done)) throw refusal;
-                return { ...(await this.#send("finish", { steps: [] })), refusal };
+                return { ...(await this.#sendFinish({ result: own ?? "" })), refusal };
             }),
         );
         if (status === "lost") throw loss();
-        return !refusal;
+        if (status !== "duplicate") return !refusal;
+        if (own) verbs.logger.warn(`starling: the result of job ${this.id} is dropped, because its id already has a result`);
+        if (done.length || !steps.length) return false;
+        throw new StarlingError("statement-failed", `job ${this.id} has ended without its steps, because its id already has a result`, { status: 409 });
     }
 
     /**
@@ -153,11 +165,19 @@ export class HeldJob {
     /**
      * Ends the job, and stores its result.
      * @param {string} result
-     * @param {number} [keep] seconds for which the result stays
      * @param {() => Fields | undefined} [next] returns the arguments of a take to send with it
      */
-    async store(result, keep, next) {
-        return await this.#end(() => this.#send("finish", { result, keep }, next));
+    async store(result, next) {
+        return await this.#end(() => this.#sendFinish({ result }, next));
+    }
+
+    /**
+     * @param {{ result?: string, steps?: string[] }} fields
+     * @param {() => Fields | undefined} [next]
+     */
+    #sendFinish(fields, next) {
+        this.result = fields.result;
+        return this.#send("finish", { ...fields, keep: this.#keep }, next);
     }
 
     /**

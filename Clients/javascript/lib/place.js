@@ -60,7 +60,7 @@ export class Place {
      * @returns {Promise<Fields>}
      */
     async end(verb, fields, next) {
-        // Closing the client gives the job up.
+        // Closing the client gives up a job that was taken by hand.
         while (!this.session?.isEnded) {
             const session = await this.#open();
             try {

@@ -9,7 +9,6 @@ import { Outage } from "./outage.js";
 import { Place, workerName } from "./place.js";
 import { encodeSeconds } from "./session.js";
 import { any } from "./templates.js";
-import { untilTerminated } from "./termination.js";
 import { checkedLater } from "./transactions.js";
 import { Verbs } from "./verbs.js";
 import { finalState } from "./waiting.js";
@@ -30,14 +29,16 @@ const WAITING = ["timeout", "signal"];
 export class Queue {
     #client;
     #verbs;
-    #works = /** @type {Set<Work>} */ (new Set());
+    #workers;
 
     /**
      * @param {import("./client.js").Client} client
      * @param {string} name
+     * @param {import("./workers.js").Workers} workers the client's
      */
-    constructor(client, name) {
+    constructor(client, name, workers) {
         this.#client = client;
+        this.#workers = workers;
         this.#verbs = new Verbs(client, name);
         this.jobs = this.#space("jobs");
         this.results = this.#space("results");
@@ -302,23 +303,11 @@ export class Queue {
         const outage = new Outage((problem) => logger.warn(`starling: the worker of queue "${this.#verbs.queue}" waits for the cluster: ${problem}`));
         const client = this.#client.during(outage);
         const work = new Work(new Verbs(client, this.#verbs.queue), make, rules, outage);
-        this.#works.add(work);
-        const close = async () => {
-            work.stopTaking();
-            await client.close();
-        };
-        const forget = store.atClose(close);
-        try {
-            return await untilTerminated(() => work.stop(), () => work.run());
-        } finally {
-            this.#works.delete(work);
-            forget();
-            store.cleanUp(close);
-        }
+        return await this.#workers.run(work, () => store.cleanUp(() => client.close()));
     }
 
-    /** Makes all `work` calls of this object end after their running jobs. */
+    /** Stops the client's workers of this queue. */
     stop() {
-        for (const work of this.#works) work.stop();
+        this.#workers.stop(this.#verbs.queue);
     }
 }

@@ -1,6 +1,6 @@
 import { countDown, later, now, pause, since } from "./clock.js";
 import { isCode, PermanentError, RetryLater, StarlingError } from "./errors.js";
-import { logFailure, tellNotice } from "./failures.js";
+import { logFailure, tellNotice, withAddedId } from "./failures.js";
 import { HeldJob, isFinalRefusal } from "./held-job.js";
 import { checkCount, checkedResult, checkKeep, checkSeconds, pauses } from "./job.js";
 import { Place, workerName } from "./place.js";
@@ -45,6 +45,8 @@ export class Work {
     #grace = new AbortController();
     /** Cancels the timer of the grace, once the worker was asked to stop. */
     #forgetGrace = /** @type {(() => void) | undefined} */ (undefined);
+    /** The last report of a stop, once the worker expects to be killed. */
+    #reported = /** @type {Promise<unknown> | undefined} */ (undefined);
     #done = 0;
     #outage;
     #running = /** @type {Set<HeldJob>} */ (new Set());
@@ -75,21 +77,33 @@ export class Work {
         this.#logger = verbs.logger;
         this.#outage = outage;
         this.#verbs = verbs;
+        this.queue = verbs.queue;
         this.#make = make;
         this.#rules = { ...rules, timeout, concurrency, backoff: pauses(rules.backoff) };
     }
 
-    /** Stops taking jobs, tells the cluster, and begins the grace. */
+    /** Stops taking jobs, tells the cluster, and begins the grace. Resolves when the cluster was told, and never rejects. */
     stop() {
-        this.stopTaking();
-        if (this.#forgetGrace || !this.#running.size) return;
-        this.#forgetGrace = later(this.#rules.grace ?? Infinity, () => this.#grace.abort(new StarlingError("worker-stopped", "its worker stops")));
+        this.#stopTaking();
+        if (this.#running.size) this.#forgetGrace ??= later(this.#rules.grace ?? Infinity, () => this.#grace.abort(new StarlingError("worker-stopped", "its worker stops")));
+        return this.expectKill();
+    }
+
+    /** Tells the cluster that this worker's death must cost its jobs no attempt, including those that it takes later. */
+    expectKill() {
+        return (this.#reported ??= this.#reportStop());
+    }
+
+    async #reportStop() {
+        if (!this.#running.size) return;
         // If this fails, as with servers of 0.4.0, the worker's death counts as a crash.
-        this.#verbs.store.cleanUp(() => this.#verbs.send("stopping", { worker: this.#taking.worker }));
+        const sending = this.#verbs.send("stopping", { worker: this.#taking.worker }).catch(() => {});
+        this.#verbs.store.cleanUp(() => sending);
+        await sending;
     }
 
     /** `run` ends after the running jobs. */
-    stopTaking() {
+    #stopTaking() {
         this.#stopping.abort();
         this.#outage.isAwaited = false;
     }
@@ -98,6 +112,8 @@ export class Work {
     async run() {
         const { signal, concurrency, attempts, limit } = this.#rules;
         this.#taking = { worker: await workerName(), concurrency, attempts, limit };
+        // A program that calls `work` in a loop must let the other workers end.
+        if (this.#stopping.signal.aborted) await pause(0);
         signal?.throwIfAborted();
         const forget = onAbort(signal, () => {
             this.#fail(signal?.reason);
@@ -125,7 +141,7 @@ export class Work {
      */
     #fail(error) {
         this.#failure ??= { error };
-        this.stopTaking();
+        this.#stopTaking();
     }
 
     async #workUntilStopped() {
@@ -172,7 +188,7 @@ export class Work {
         const expected = () => Math.max(this.#resting.seconds - since(this.#resting.from), this.#running.size ? OTHERS_BUSY : 0);
         try {
             for (let left = countDown(this.#verbs.store.servers, this.#rules.timeout); reply.status !== "job"; ) {
-                if (reply.notice) await tellNotice(this.#verbs, reply.notice, (failure) => this.#report(failure));
+                if (reply.notice) await tellNotice(this.#verbs, reply.notice, (failure) => this.#report(failure, true));
                 if (reply.status === "none" && !left()) {
                     if (!expected()) return null;
                     left = countDown(this.#verbs.store.servers, this.#rules.timeout);
@@ -198,9 +214,11 @@ export class Work {
      * @returns {Promise<Fields | undefined>} the reply of the next take, if one came with the result
      */
     async #do(place, taken) {
-        const [held, { attempts, limit }] = [new HeldJob(place, taken), taken];
+        const [held, { attempts, limit }] = [new HeldJob(place, { ...taken, keep: this.#rules.keep }), taken];
         if (this.#stopping.signal.aborted) return void (await held.release());
         this.#running.add(held);
+        // A report covers only the jobs that run at that time.
+        this.#reported &&= this.#reportStop();
         try {
             let outcome = await this.#call(held, limit);
             // The function may not have waited for its own ending.
@@ -234,7 +252,8 @@ export class Work {
             const result = await unlessAborted((async () => await this.#make(held.fields[1], held))(), held.signal);
             held.signal.throwIfAborted();
             hasReturned = true;
-            return { result: held.ending ? "" : checkedResult(result) };
+            if (!held.ending) return { result: checkedResult(result) };
+            return { result: typeof result === "string" ? result : "" };
         } catch (error) {
             // If the function has done its work, another attempt would give an invalid result again.
             return { error, permanent: hasReturned || error instanceof PermanentError || isCode(error, "job-cancelled") };
@@ -252,10 +271,15 @@ export class Work {
     async #awaitOwnEnding(held, outcome, attempts) {
         const reply = await held.ending?.catch(() => undefined);
         if (reply?.status === "lost") return this.#logLoss(held);
-        if ("result" in outcome) return void this.#done++;
+        if ("result" in outcome) {
+            if (outcome.result && outcome.result !== held.result) {
+                this.#logger.warn(`starling: the return value of job ${held.id} is dropped, because its function has ended the job. Use finish(...steps, { result })`);
+            }
+            return void this.#done++;
+        }
         if (isCode(outcome.error, "worker-stopped")) return;
         // A job whose ending got no answer has returned to the queue.
-        await this.#report(held.failure(outcome.error, reply ?? { retry_in: 0 }));
+        await this.#report(held.failure(outcome.error, reply ?? { retry_in: 0 }), held.hasOtherId);
         if (!attempts || !(isAnswer(outcome.error) || isCode(outcome.error, "job-late"))) throw outcome.error;
     }
 
@@ -267,7 +291,7 @@ export class Work {
         const next = () => (this.#mayTake ? this.#taking : undefined);
         let reply;
         try {
-            reply = await held.store(result, this.#rules.keep, next);
+            reply = await held.store(result, next);
         } catch (error) {
             if (!isFinalRefusal(error)) throw error;
             // The function has done its work, and another attempt would meet the same refusal.
@@ -293,7 +317,7 @@ export class Work {
         await held.release(retry.seconds);
         const reply = await held.ending;
         if (reply?.status === "lost") this.#logLoss(held);
-        else if (reply?.cancelled) await this.#report(held.failure(retry, reply));
+        else if (reply?.cancelled) await this.#report(held.failure(retry, reply), held.hasOtherId);
         else this.#expectBack(retry.seconds);
     }
 
@@ -309,7 +333,7 @@ export class Work {
         // A job whose failure cannot be recorded returns, too. The worker does not wait for that.
         if (reply.status === "retry" && !isLast && reply.attempt < (attempts ?? 0)) this.#expectBack(reply.retry_in);
         if (!attempts && !isLast) this.#fail(error);
-        await this.#report(held.failure(error, reply));
+        await this.#report(held.failure(error, reply), held.hasOtherId);
     }
 
     /**
@@ -324,8 +348,10 @@ export class Work {
     /**
      * Logs a failed attempt, and calls the program's hook.
      * @param {import("./failures.js").JobFailure} failure
+     * @param {boolean} mayBeLaterStep of a chain
      */
-    async #report(failure) {
+    async #report(failure, mayBeLaterStep) {
+        if (mayBeLaterStep) failure = await withAddedId(this.#verbs, failure);
         logFailure(this.#logger, failure);
         try {
             await this.#rules.onFailure?.(failure);

@@ -10,14 +10,11 @@ import { CASES, replay } from "./job-cases.js";
 
 /** Every job ends, and blocks no other. */
 let demo, client;
-/** The queues with a worker that has no timeout. After a failed test, such a worker would wait for the cluster for ever. */
-const endless = [];
 before(async () => {
     demo = await Demo.start();
     client = await connect({ logger: { warn() {}, error() {} } });
 });
 after(async () => {
-    for (const queue of endless) queue.stop();
     await client?.close();
     await demo?.end();
 });
@@ -64,7 +61,6 @@ test("jobs that fail hold up no others, however many they are", async () => {
     const queue = client.queue("starving");
     await queue.addAll(Array.from({ length: 100 }, (_, number) => `bad ${number}`));
     const good = await queue.add("good");
-    endless.push(queue);
     const working = queue.work((job) => (job === "good" ? job : assert.fail("no network")), { attempts: 9, concurrency: 4 });
     assert.equal(await queue.result(good, { timeout: 30 }), "good");
     queue.stop();
@@ -147,6 +143,26 @@ test("a job that is retried has its options again", async () => {
     assert.equal(await traces("retried"), 0);
 });
 
+test("a chain goes on after steps, and onFailure names its jobs as failed does", async () => {
+    const [queue, second] = [client.queue("named"), client.queue("named then")];
+    const id = await queue.add("job", { attempts: 1, then: "named then" });
+    const ids = [];
+    const fail = async (queue) => {
+        await queue.work(() => assert.fail("away"), { timeout: 60, onFailure: (failure) => (ids.push(failure.id), queue.stop()) });
+        ids.push(...(await queue.failed()).map((failed) => failed.id));
+        await queue.retry(id);
+    };
+    await fail(queue);
+    await fail(queue);
+    await queue.work((job, held) => held.finish({ write: { space: "ledger", tuple: [job] } }), { timeout: 0 });
+    assert.equal((await queue.state(id)).queue, "named then");
+    await fail(second);
+    await fail(second);
+    await program("named then", `await queue.work(() => process.kill(process.pid, "SIGKILL"));`, 3).ended;
+    await fail(second);
+    assert.deepEqual(ids, Array(10).fill(id));
+});
+
 test("a job is not retried while another one has its key, and leaves nothing when it is deleted", async () => {
     const queue = client.queue("retried keys");
     const id = await queue.add("job", { unique: "key" });
@@ -206,7 +222,6 @@ test("a function that takes too long loses its job, also if it computes for ever
     const computes = await queue.add("computes", { limit: 0.5 });
     const worker = program("limited", `await queue.work(() => { console.log("begun"); while (true); });`, 3);
     await worker.begun;
-    endless.push(queue);
     const working = queue.work((job) => `${job} no more`);
     try {
         assert.equal(await queue.result(computes, { timeout: 30 }), "computes no more");
@@ -241,7 +256,6 @@ test("a worker that is told to end finishes its job and takes no other", async (
 
 test("a question has its answer, a chain its last result, and a key one job", async () => {
     const [questions, next] = [client.queue("questions"), client.queue("next")];
-    endless.push(questions);
     const working = questions.work((job) => (job === "2 + 2" ? "4" : assert.fail("who knows")), { attempts: 1 });
     assert.equal(await questions.ask("2 + 2"), "4");
     await assert.rejects(questions.ask("why"), { code: "job-failed", message: /who knows/ });
@@ -333,7 +347,6 @@ test("clear deletes all else if another user has delayed a job", async () => {
 test("closing the client ends its work", async () => {
     const own = await connect();
     const queue = own.queue("closed");
-    endless.push(queue);
     const working = queue.work((job) => job);
     assert.equal(await queue.ask("ready"), "ready");
     await own.close();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { describe, it } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { any, RetryLater } from "../index.js";
 import { waitFor } from "../lib/backoff.js";
@@ -20,12 +21,13 @@ const FULL = refuse("limit-reached", 503);
  */
 const withCluster = (body) => async () => {
     const [memory, servers] = [new MemoryServers(), new Servers([], { requestTimeout: 10 })];
-    const [faults, remembered, sent, lines, leases] = [{}, new Map(), [], [], []];
+    const [faults, remembered, sent, finishes, lines, leases] = [{}, new Map(), [], [], [], []];
     const fetch = async (path, { method, body, headers, signal }) => {
         const [verb, { timeout = 0 }] = [path.split("/").pop(), JSON.parse(body ?? "{}")];
         const pass = () => memory.ask(method, path, { body, headers, signal, wait: timeout ?? Infinity }).then(({ json }) => respond(json), ({ code, status }) => refuse(code, status)());
         const key = `${verb} ${headers["Starling-Session"]} ${headers["Starling-Sequence"]}`;
         if (path.includes("/queues/") && !["report", "check"].includes(verb)) sent.push(verb);
+        if (verb === "finish") finishes.push(JSON.parse(body));
         if (faults[verb]) remembered.set(key, faults[verb]);
         faults[verb] = undefined;
         return await (remembered.get(key) ?? pass)(pass);
@@ -37,7 +39,7 @@ const withCluster = (body) => async () => {
     /** Ends the sessions that are kept alive, and lets their heartbeats find that out. */
     const expire = () => Promise.all(leases.map((lease) => (lease.lose(), memory.ask("DELETE", lease.renewal.path))));
     try {
-        await body({ client, queue: client.queue("mail"), memory, faults, sent, lines, expire });
+        await body({ client, queue: client.queue("mail"), memory, faults, sent, finishes, lines, expire });
     } finally {
         await client.close();
     }
@@ -109,10 +111,94 @@ describe("a worker", { concurrency: true }, () => {
         assert.deepEqual([(await queue.counts()).waiting, await client.space("mail running").count([any, any, any, any])], [1, 0]);
     }));
 
-    it("ends when its client is closed during a job", withCluster(async ({ client, queue }) => {
+    it("is stopped through any object of its queue, and only of its queue", withCluster(async ({ client, queue }) => {
+        const [mail, other] = [queue.work(() => {}), client.queue("other").work((job) => job)];
+        client.queue("mail").stop();
+        assert.equal(await mail, 0);
+        assert.equal(await client.queue("other").ask("ann"), "ann");
+        await client.close();
+        assert.equal(await other, 1);
+    }));
+
+    it("finishes its job before any call of close returns, and no new worker takes a job meanwhile", withCluster(async ({ client, queue }) => {
+        const [ann] = await queue.addAll(["ann", "bob"]);
+        const [gate, events] = [new EventEmitter(), []];
+        const working = queue.work(() => (gate.emit("begun"), once(gate, "open").then(() => "sent")));
+        await once(gate, "begun");
+        const closing = [client.close(), client.close(), working.then(() => client.close())].map(async (closed) => events.push(await closed.then(() => "closed")));
+        for (let round = 0; round < 5; round++) assert.equal(await queue.work(() => assert.fail("too late")), 0);
+        events.push("open");
+        gate.emit("open");
+        await Promise.all(closing);
+        assert.deepEqual([events, await queue.result(ann)], [["open", "closed", "closed", "closed"], "sent"]);
+        assert.equal(await queue.work(() => {}, { timeout: 0 }), 1, "a closed client can be used again");
+    }));
+
+    const closers = {
+        "at once": (client) => client.close(),
+        "after a wait": async (client) => (await sleep(1), await client.close()),
+        "in a race": (client) => sleep(1).then(() => Promise.race([client.close(), new Promise(() => {})])),
+        "from a timer": (client) => new Promise((resolve) => setTimeout(() => client.close().then(resolve))),
+        "with a second listener": async (client) => {
+            await sleep(1);
+            const closing = client.close();
+            closing.catch(() => {});
+            await closing;
+        },
+    };
+    for (const [how, close] of Object.entries(closers)) {
+        it(`finishes a job that closes its client ${how}`, withCluster(async ({ client, queue }) => {
+            const [ann] = await queue.addAll(["ann", "bob"]);
+            assert.equal(await queue.work(async () => (await close(client), "sent")), 1);
+            assert.deepEqual([await queue.result(ann), (await queue.counts()).waiting], ["sent", 1]);
+        }));
+    }
+
+    it("ends if onFailure closes its client", withCluster(async ({ client, queue }) => {
         await queue.add("ann");
-        assert.equal(await queue.work(() => new Promise(() => client.close()), { concurrency: 2 }), 0);
-        assert.equal((await queue.counts()).waiting, 1);
+        assert.equal(await queue.work(() => assert.fail("away"), { attempts: 1, onFailure: () => client.close() }), 0);
+    }));
+
+    it("lets its client close during an outage", withCluster(async ({ client, queue }) => {
+        await queue.add("ann");
+        const [{ servers }, gate] = [client.store, new EventEmitter()];
+        const working = assert.rejects(queue.work(() => new Promise(() => gate.emit("begun")), { grace: 0.01 }), { code: "unreachable" });
+        await once(gate, "begun");
+        servers.requestTimeout = 0.1;
+        servers.machines.all[0].fetch = () => Promise.reject(new TypeError("fetch failed", { cause: { code: "ECONNREFUSED" } }));
+        await client.close();
+        await working;
+    }));
+
+    it("sends a result with its steps, unless they write one", withCluster(async ({ queue, finishes, lines }) => {
+        const step = { write: { space: "ledger", tuple: ["paid"] } };
+        const jobs = {
+            acknowledged: (held) => held.acknowledge(),
+            steps: (held) => held.finish(step),
+            both: (held) => held.finish(step, { result: "paid" }).then(() => "paid"),
+            own: (held) => held.finish({ write: { space: queue.results, tuple: [`${held.id}`, "own"] } }),
+            "done before": (held) => held.finishUnlessDone({ absent: { space: "ledger", template: ["paid"] } }, { result: "again" }),
+        };
+        const ids = await queue.addAll(Object.keys(jobs));
+        await queue.work((job, held) => jobs[job](held), { timeout: 0, keep: 60 });
+        // Servers of 0.5.0 add no result.
+        assert.deepEqual(finishes.map(({ result, keep }) => [result, keep]), ["", "", "paid", undefined, "again", "again"].map((result) => [result, 60]));
+        assert.deepEqual([await Promise.all(ids.map((id) => queue.wait(id))), lines], [["", "", "paid", "own", "again"], []]);
+    }));
+
+    it("logs a return value that comes after the job's end", withCluster(async ({ queue, lines }) => {
+        await queue.add("ann");
+        await queue.work((_, held) => held.finish().then(() => "paid"), { timeout: 0 });
+        assert.match(lines.join(), /return value of job \d+ is dropped/);
+    }));
+
+    it("says that it has run no steps if the job's id has a result", withCluster(async ({ client, queue }) => {
+        const step = { write: { space: "ledger", tuple: ["paid"] } };
+        for (const id of await queue.addAll(["ann", "bob", "cy"])) await queue.results.write(`${id}`, "first");
+        await assert.rejects((await queue.take()).finish(step), { code: "statement-failed", message: /ended without its steps/ });
+        assert.equal(await (await queue.take()).finishUnlessDone(step), false);
+        await (await queue.take()).acknowledge();
+        assert.deepEqual([await client.space("ledger").count([any]), (await queue.counts()).running], [0, 0]);
     }));
 
     it("goes on after jobs that are cancelled, late, put off, or end themselves", withCluster(async ({ queue }) => {

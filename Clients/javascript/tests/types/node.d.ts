@@ -6,11 +6,25 @@ declare const process: {
     hrtime?: { bigint(): bigint };
     kill(pid: number, signal: "SIGTERM" | 0): void;
     exit(code: number): never;
+    send?: unknown;
+    on(event: "worker", listener: (thread: import("node:worker_threads").Worker) => void): void;
     emitWarning(message: string): void;
     prependOnceListener(event: "SIGTERM", listener: () => void): void;
     removeListener(event: "SIGTERM", listener: () => void): void;
     listenerCount(event: "SIGTERM"): number;
 };
+interface BroadcastChannel {
+    unref(): void;
+}
+declare module "node:cluster" {
+    export interface Worker {
+        exitedAfterDisconnect?: boolean;
+        on(event: "disconnect", listener: (this: Worker) => void): this;
+        removeListener(event: "disconnect", listener: (this: Worker) => void): this;
+    }
+    const cluster: { worker?: Worker };
+    export default cluster;
+}
 declare module "node:dns" {
     const dns: { lookup(hostname: string, options: { all: true }, done: (error: unknown, found: { address: string; family: number }[]) => void): void };
     export default dns;
@@ -30,7 +44,10 @@ declare module "node:path" {
     export function resolve(...paths: string[]): string;
 }
 declare module "node:worker_threads" {
+    export const threadId: number;
     export class Worker {
+        threadId: number;
+        once(event: "exit", listener: () => void): this;
         constructor(text: string, options: { eval: boolean; execArgv: string[]; name: string });
         on(event: "message", listener: (message: any) => void): this;
         on(event: "error" | "exit", listener: (error: unknown) => void): this;

@@ -26,6 +26,7 @@ await jobs.update(["visits", any(Number)], ([name, count]) => [name, count + byt
 await client.queue("photos").work((job) => job.toUpperCase(), { timeout: 1 });
 const ids: bigint[] = await client.queue("photos").addAll(["a", "b"], { priority: "low", delay: 60, then: "albums" });
 await client.queue("photos").work(async (job, { attempt, signal, progress }) => (signal.aborted ? job : `${attempt}`), { attempts: 3, concurrency: 4, limit: 60 });
+await client.queue("photos").work((job, held) => held.finish({ write: { space: "done", tuple: [job] } }, { result: job }));
 const sum: number = await client.counter("visits").add(ids.length);
 if (!(await client.limiter("api", 5, 1).wait({ timeout: sum }))) await jobs.writeAll([["a", 1], ["b"]], { lease: 60 });
 const token: bigint | null = await client.lock("db").use((token) => token);
