@@ -5,7 +5,12 @@ import traceback
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 
-from .operations import Members
+from . import outage
+from .errors import StarlingError
+from .jobs import Spaces
+from .operations import Members, Read
+from .sessions import Sessions
+from .templates import ANY, template_json
 
 log = logging.getLogger("starling")
 
@@ -29,6 +34,7 @@ class JobFailure:
     """A failed attempt, as the hook `on_failure` receives it."""
 
     queue: str
+    # The id that `add` has returned, also for a later step of a chain.
     id: int
     job: str
     headers: dict[str, str]
@@ -54,6 +60,7 @@ class JobFailure:
 class Reporter:
     """Writes a worker's log, and calls its hook."""
 
+    sessions: Sessions
     queue: str
     on_failure: Callable[[JobFailure], Awaitable[object]] | None = None
 
@@ -70,6 +77,7 @@ class Reporter:
         match notice["kind"]:
             case "died":
                 id, attempt, retry_in = int(notice["id"]), notice.get("attempt"), notice.get("retry_in")
+                id = await added_id(self.sessions, self.queue, id)
                 if attempt:
                     error = (JobCancelled if notice.get("cancelled") else WorkerDied)(notice["error"])
                     await self.failure(JobFailure(self.queue, id, notice["job"], notice["headers"], attempt, error, retry_in))
@@ -79,6 +87,17 @@ class Reporter:
                 log.warning("schedule %r of queue %r skips a run, because the previous one has not ended", notice["schedule"], self.queue)
             case "postponed":
                 log.error("schedule %r of queue %r is postponed: %s", notice["schedule"], self.queue, notice["error"])
+
+
+async def added_id(sessions: Sessions, queue: str, id: int) -> int:
+    """Returns the id under which `failed` lists a job. For a later step of a chain, that is the first job's."""
+    try:
+        with outage.during(None):
+            link = await sessions.cluster.ask(Read(Spaces.of(queue).control, template_json(("chain", int, id, ANY, ANY)), 0.0))
+    except StarlingError:
+        # The failure must still be reported, and the step's own id leads to the job, too.
+        return id
+    return int(link.fields[1]) if link else id
 
 
 def stack(error: BaseException | str) -> str:

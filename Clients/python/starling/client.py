@@ -1,5 +1,6 @@
 """The client for `asyncio`."""
 
+import asyncio
 import os
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -20,6 +21,7 @@ from .settings import Settings, find
 from .space import Space
 from .steps import Alternative
 from .web import web_server
+from .workers import Workers
 
 Transport = Literal["http", "zeromq"]
 
@@ -30,6 +32,7 @@ class Client:
     def __init__(self, cluster: Cluster, session_seconds: float, heartbeat: Heartbeat) -> None:
         self._cluster = cluster
         self._sessions = Sessions(cluster, session_seconds, heartbeat)
+        self._workers = Workers(self._sessions)
 
     def space(self, name: str) -> Space:
         """Returns the space with this name. This sends no request."""
@@ -45,7 +48,7 @@ class Client:
     def queue(self, name: str) -> Queue:
         """Returns the job queue with this name. Its jobs are done even if workers die."""
         self.space(f"{name} control")
-        return Queue(self._sessions, name)
+        return Queue(self._sessions, self._workers, name)
 
     def counter(self, name: str) -> Counter:
         """Returns the counter with this name. Many clients may change it at the same time."""
@@ -71,19 +74,35 @@ class Client:
         return self.lock(f"leader of {name}", holder=candidate, lease=lease)
 
     async def close(self) -> None:
-        """Releases all held tuples, and closes the connections."""
-        await self._sessions.close()
-        await self._cluster.close()
+        """Stops all workers and waits for them. Then releases all held tuples, and closes the connections.
+
+        In a job's function it returns at once, and the client closes before `work` returns.
+        """
+
+        async def close() -> None:
+            await self._sessions.close()
+            await self._cluster.close()
+
+        await self._workers.close(close)
 
     async def leave(self) -> None:
-        """Releases all held tuples, but lets requests in flight continue."""
-        await self._cluster.rest()
-        await self._sessions.close(but_busy=True)
+        """Like `close`, for a program that exits: it waits for jobs only if they have a grace, and lets requests in flight continue."""
+
+        async def leave() -> None:
+            await self._cluster.rest()
+            await self._sessions.close(but_busy=True)
+
+        for work in self._workers.running():
+            if work.crew.rules.grace is None and not self._workers.closing:
+                work.interrupt()
+        await self._workers.close(leave)
 
     async def __aenter__(self) -> Self:
         return self
 
-    async def __aexit__(self, *_: object) -> None:
+    async def __aexit__(self, kind: type[BaseException] | None = None, *_: object) -> None:
+        if kind and issubclass(kind, (KeyboardInterrupt, asyncio.CancelledError)):
+            self._workers.interrupt()
         await self.close()
 
 

@@ -1,9 +1,11 @@
 """What the places of one worker share."""
 
 import asyncio
+import contextlib
 import math
 import time
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
+from contextvars import ContextVar
 from dataclasses import dataclass
 from types import FrameType
 from typing import Any, Protocol
@@ -14,6 +16,7 @@ from .held_job import HeldJob
 from .jobs import Backoff, check_attempts, check_keep, check_seconds, pauses, worker_name
 from .operations import present
 from .outage import Outage
+from .sessions import Sessions
 
 # Seconds by which a failed job may return later than planned.
 LATE = 0.2
@@ -29,6 +32,20 @@ class Function(Protocol):
 
     def frames(self, task: asyncio.Task[object]) -> list[FrameType]:
         """Returns the stack of the function that this task has called, the innermost frame first."""
+
+
+# The functions whose workers wait for the current thread or task.
+serving: ContextVar[tuple[Function, ...]] = ContextVar("serving", default=())
+
+
+@contextlib.contextmanager
+def serve(function: Function) -> Iterator[None]:
+    """Notes that the function's worker waits for this block, and for the tasks that it creates."""
+    token = serving.set((*serving.get(), function))
+    try:
+        yield
+    finally:
+        serving.reset(token)
 
 
 @dataclass
@@ -61,9 +78,9 @@ class Rules:
 class Crew:
     """The state of one call of `work`."""
 
-    def __init__(self, queue: str, function: Function, rules: Rules) -> None:
+    def __init__(self, sessions: Sessions, queue: str, function: Function, rules: Rules) -> None:
         self.function, self.rules = function, rules
-        self.reporter, self.outage = Reporter(queue, rules.on_failure), Outage(queue)
+        self.reporter, self.outage = Reporter(sessions, queue, rules.on_failure), Outage(queue)
         places = rules.concurrency * rules.queues
         # The arguments of each take.
         self.taking = present({"worker": worker_name(), "concurrency": places, "attempts": rules.attempts, "limit": rules.limit})

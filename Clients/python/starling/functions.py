@@ -16,6 +16,7 @@ from weakref import WeakKeyDictionary
 
 from . import current_job
 from .attempts import log
+from .crew import serve
 from .errors import TimeLimitExceeded
 from .interruptions import FunctionExited, is_interruption
 from .portal import WAKING, Plain, Portal, plain
@@ -144,6 +145,7 @@ class CurrentJob(Plain[current_job.CurrentJob]):
         return self._inner.is_lost
 
     progress = plain(current_job.CurrentJob.progress)
+    finish = plain(current_job.CurrentJob.finish)
 
 
 class Threaded:
@@ -193,7 +195,7 @@ class Threaded:
         return None
 
     def start_thread(self) -> None:
-        threading.Thread(target=self.run, name="starling job", daemon=True).start()
+        threading.Thread(target=serve(self)(self.run), name="starling job", daemon=True).start()
 
     def run(self, is_caller: bool = False) -> None:
         """Runs the queued calls in this thread, until another thread has replaced it."""

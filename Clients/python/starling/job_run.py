@@ -44,7 +44,7 @@ class JobRun:
             log.warning("job %d of queue %r has returned, because this worker was silent for too long", held.id, held.seat.queue)
 
     async def attempt(self) -> None:
-        job = await CurrentJob.of(self.held) if self.crew.function.wants_job else None
+        job = CurrentJob(self.held, self.crew.rules.keep) if self.crew.function.wants_job else None
         # The function's own requests keep their timeouts.
         with outage.during(None):
             running = asyncio.create_task(self.crew.function(self.held.what, job))
@@ -52,19 +52,22 @@ class JobRun:
             is_cancelled = await self.watch(running)
         except asyncio.CancelledError:
             await interrupt(running, job)
-            await self.held.end("release")
+            if not await self.is_finished_by(job, running):
+                await self.held.end("release")
             raise
-        if not running.done() and not is_cancelled and self.crew.grace_end < self.limit_end:
-            await interrupt(running, job)
-            await self.held.end("release")
-            log.warning("job %d of queue %r returns to its queue, because its worker stops", self.held.id, self.held.seat.queue)
-        elif not running.done():
-            late = JobCancelled("it was cancelled") if is_cancelled else TimeoutError(f"it took longer than its limit of {self.limit:g} s")
-            for frame in self.crew.function.frames(running):
-                late.__traceback__ = TracebackType(late.__traceback__, frame, frame.f_lasti, frame.f_lineno or 0)
+        late = None
+        if is_interrupted := not running.done():
+            if is_cancelled or self.limit_end <= self.crew.grace_end:
+                late = self.lateness(running, is_cancelled)
             # The function ends first, so that no retry runs beside it.
             await interrupt(running, job)
+        if await self.is_finished_by(job, running):
+            return
+        if late:
             await self.fail(late, is_permanent=is_cancelled)
+        elif is_interrupted:
+            await self.held.end("release")
+            log.warning("job %d of queue %r returns to its queue, because its worker stops", self.held.id, self.held.seat.queue)
         elif running.cancelled():
             # A signal ends the program. Its cancellation of the worker may come later, and this job must not be taken again until then.
             self.crew.stop()
@@ -75,6 +78,28 @@ class JobRun:
             await self.fail(error, is_permanent=isinstance(error, PermanentError))
         else:
             await self.store(running.result())
+
+    def lateness(self, running: "asyncio.Task[object]", is_cancelled: bool) -> Exception:
+        """Returns the error of a function that must be interrupted, with the place that it has reached."""
+        late = JobCancelled("it was cancelled") if is_cancelled else TimeoutError(f"it took longer than its limit of {self.limit:g} s")
+        for frame in self.crew.function.frames(running):
+            late.__traceback__ = TracebackType(late.__traceback__, frame, frame.f_lasti, frame.f_lineno or 0)
+        return late
+
+    async def is_finished_by(self, job: CurrentJob | None, running: "asyncio.Task[object]") -> bool:
+        """Whether the function has called `finish`. Its later outcome cannot change the job, so it is only logged."""
+        if not job or not (reply := await job._close()):
+            return False
+        self.crew.done += reply["status"] == "done"
+        if running.cancelled():
+            if not job.is_late:
+                # A signal ends the program.
+                self.crew.stop()
+        elif error := running.exception():
+            log.error("job %d of queue %r has ended, but its function has raised", job.id, self.held.seat.queue, exc_info=error)
+        elif running.result() not in (None, "", job._result):
+            log.warning("job %d of queue %r was finished, so its return value is dropped: pass `result`", job.id, self.held.seat.queue)
+        return True
 
     @property
     def time_left(self) -> float:
@@ -100,7 +125,7 @@ class JobRun:
         reply = await self.held.end("release", delay=later.seconds)
         self.is_left_to_others = isinstance(later, LeftToOthers)
         if reply.get("cancelled"):
-            await self.crew.reporter.failure(self.held.failure(later, reply))
+            await self.crew.reporter.failure(await self.held.failure(later, reply))
         elif not self.is_left_to_others:
             self.crew.expect_back(later.seconds)
 
@@ -112,7 +137,7 @@ class JobRun:
         # A job that is too large for the list of failed jobs returns after its last attempt, too. The worker does not wait for that.
         if reply["status"] == "retry" and not is_permanent and held.attempt < (held.attempts or 0):
             self.crew.expect_back(reply["retry_in"])
-        await self.crew.reporter.failure(held.failure(error, reply))
+        await self.crew.reporter.failure(await held.failure(error, reply))
         if held.attempts is None and not is_permanent and not reply.get("cancelled"):
             raise error
 

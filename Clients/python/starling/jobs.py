@@ -8,6 +8,7 @@ from typing import NamedTuple, TypeAlias
 
 from .errors import StarlingError
 from .operations import Members, present
+from .steps import Step
 from .templates import tuple_json
 from .values import to_json
 
@@ -58,6 +59,14 @@ def checked_result(result: object) -> str:
     if (size := len(text.encode())) > LARGEST:
         raise StarlingError("tuple-too-large", f"a result has at most {LARGEST} bytes here, and this has {size}")
     return text
+
+
+def stored_result(queue: str, steps: Sequence[Step], result: object) -> str | None:
+    """Returns the result that `finish` sends. Programs of earlier releases write theirs in a step, and must not get a second one."""
+    space = Spaces.of(queue).results
+    if result is None and any(isinstance(step, dict) and step.get("write", {}).get("space") == space for step in steps):
+        return None
+    return checked_result(result)
 
 
 def job_options(

@@ -62,6 +62,7 @@ class Client(Plain[client.Client]):
 
     def __init__(self, portal: Portal, inner: client.Client) -> None:
         super().__init__(portal, inner)
+        self._closing, self._is_closing = threading.RLock(), False
         atexit.register(self._leave)
 
     run = plain(client.Client.run)
@@ -98,22 +99,36 @@ class Client(Plain[client.Client]):
         return Lock(self._portal, self._inner.election(name, candidate=candidate, lease=lease))
 
     def close(self) -> None:
-        """Releases all held tuples, and closes the connections. Closing again does nothing."""
-        atexit.unregister(self._leave)
-        if self._portal.thread:
-            self._portal.run(self._inner.close)
-        self._portal.close()
+        """Stops all workers and waits for them. Then releases all held tuples, and closes the connections. Closing again does nothing.
+
+        In a thread that runs jobs it returns at once, and the client closes before `work` returns.
+        """
+        self.__exit__(None)
 
     def _leave(self) -> None:
-        """Releases all held tuples if the program exits without closing the client."""
+        """Stops the workers and releases all held tuples if the program exits without closing the client."""
         if self._portal.thread:
-            self._portal.run(self._inner.leave)
+            self._portal.run(self._inner.leave, meanwhile=lambda _: None)
 
     def __enter__(self) -> Self:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.close()
+    def __exit__(self, kind: type[BaseException] | None = None, *_: object) -> None:
+        if self._inner._workers.is_inside:
+            self._portal.run(lambda: self._inner.__aexit__(kind))
+            return
+        with self._closing:
+            # A signal handler may have interrupted this thread's own call.
+            if self._is_closing:
+                return
+            try:
+                self._is_closing = True
+                atexit.unregister(self._leave)
+                if self._portal.thread:
+                    # With `meanwhile`, an interrupted call waits until the jobs have returned.
+                    self._portal.run(lambda: self._inner.__aexit__(kind), meanwhile=lambda _: None)
+            finally:
+                self._portal.close()
 
 
 def connect(

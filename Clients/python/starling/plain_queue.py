@@ -1,18 +1,38 @@
 """Queues for the blocking client."""
 
 import contextlib
+import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from . import queue
+from . import queue, taken_job
 from .attempts import JobFailure
-from .crew import Function, Rules
+from .crew import Function, Rules, serve
 from .functions import Threaded, in_thread
 from .interruptions import noticing_ctrl_c
 from .jobs import Backoff
 from .plain_space import Held
 from .portal import Plain, plain
+from .steps import Step
 from .terminate import termination
+from .workers import REFUSING
+
+
+class TakenJob(Held[Any]):
+    """A job that `Queue.take` has returned. It is falsy if no job has arrived."""
+
+    @property
+    def _job(self) -> taken_job.TakenJob:
+        assert isinstance(self._inner, taken_job.TakenJob)
+        return self._inner
+
+    def finish(self, *steps: Step, result: str | None = None) -> None:
+        """Atomically stores the result, runs the steps and ends the job. See `aio.TakenJob.finish`."""
+        self._end(lambda: self._job.finish(*steps, result=result))
+
+    def finish_unless_done(self, *steps: Step, result: str | None = None) -> bool:
+        """Like `finish`, for steps that fail if the work was already done. In that case it still ends the job, and returns False."""
+        return self._end(lambda: self._job.finish_unless_done(*steps, result=result))
 
 
 class Queue(Plain[queue.Queue]):
@@ -37,12 +57,12 @@ class Queue(Plain[queue.Queue]):
     cancel = plain(queue.Queue.cancel)
     clear = plain(queue.Queue.clear)
 
-    def take(self, timeout: float | None = None) -> Held[Any]:
+    def take(self, timeout: float | None = None) -> TakenJob:
         """Takes the next job, which stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
 
         The result is falsy if no job arrives within the timeout.
         """
-        return Held(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
+        return TakenJob(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
 
     def finish(self, job: Held[Any], result: str | None = None) -> bool:
         """Atomically stores the result and ends the job. Returns False if the job has passed to another worker, or has a result."""
@@ -78,7 +98,7 @@ class Queue(Plain[queue.Queue]):
         - limit: the seconds that an attempt may take. After that, `TimeLimitExceeded` is raised in the function.
         - keep: the seconds for which results are kept. The default is a week.
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
-        - grace: the seconds that jobs may go on after SIGTERM or `stop`. They are then interrupted, and return without using an attempt.
+        - grace: the seconds that jobs may go on after SIGTERM, `stop` or `close`. They then return without using an attempt.
         - on_failure: called with a `JobFailure` after each failed attempt, for example to tell an error tracker.
 
         A job's own options override `attempts`, `limit`, `keep` and `backoff`.
@@ -90,8 +110,8 @@ class Queue(Plain[queue.Queue]):
             return work()
 
     def stop(self) -> None:
-        """Makes all `work` calls of this object return after their running jobs. Other threads and signal handlers may call it."""
-        self._portal.home().call_soon_threadsafe(self._inner.stop)
+        """Makes this client's `work` calls for this queue return after their running jobs. Any thread or signal handler may call it."""
+        self._inner.stop()
 
 
 @contextlib.contextmanager
@@ -99,13 +119,22 @@ def prepared(jobs: Queue, function: Callable[..., str | None], rules: Rules, pro
     """Yields the call that does the work. A worker of several queues prepares all first, so that it forks before its threads are busy."""
 
     def work(runner: Function, meanwhile: Callable[[Any], None] | None = None) -> int:
-        with termination.later(jobs.stop), noticing_ctrl_c():
-            done: int = jobs._portal.run(lambda: jobs._inner.do_work(runner, rules), meanwhile=meanwhile)
+        workers = jobs._inner._workers
+        with termination.listening(), noticing_ctrl_c():
+            if workers.is_refusing:
+                time.sleep(REFUSING)
+                return 0
+            done: int = jobs._portal.run(lambda: workers.run(jobs._inner.name, runner, rules), meanwhile=meanwhile)
             return done
+
+    def work_in_threads() -> int:
+        # With a concurrency of 1, the jobs run in this thread.
+        with serve(threads) if rules.concurrency == 1 else contextlib.nullcontext():
+            return work(threads, threads.serve)
 
     if not processes:
         threads = Threaded(function, jobs._portal, rules.concurrency)
-        yield lambda: work(threads, threads.serve)
+        yield work_in_threads
         return
     # Other programs start faster without `multiprocessing`.
     from .processes.pool import Pool

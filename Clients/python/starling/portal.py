@@ -55,6 +55,10 @@ class Call(Generic[Result]):
     def __init__(self, work: Work[Result], clean: Work[object] | None) -> None:
         self.work, self.clean = work, clean
         self.answer: Future[Result] = Future()
+        # The caller waits for this lock, and takes the future's own only afterwards. A signal handler that closes the client may
+        # interrupt the caller at any point, and the loop must not wait for a lock that the caller holds then.
+        self.unanswered = threading.Lock()
+        self.unanswered.acquire()
         self.task: asyncio.Task[object] | None = None
         self.error: BaseException | None = None
         self.is_over = threading.Event()
@@ -69,6 +73,13 @@ class Call(Generic[Result]):
         self.task = None
         self.answer.cancel()
         self.is_over.set()
+        self.unanswered.release()
+
+    def result(self) -> Result:
+        """Waits for the result, and lets the handlers of signals run meanwhile."""
+        while not self.unanswered.acquire(timeout=WAKING):
+            pass
+        return self.answer.result()
 
     async def do(self) -> None:
         try:
@@ -137,7 +148,7 @@ class Portal:
             self.home().call_soon_threadsafe(call.begin)
             if meanwhile:
                 meanwhile(call.answer)
-            return result_of(call.answer)
+            return call.result()
         except CancelledError:
             raise RuntimeError("this client was closed meanwhile") from None
         except BaseException as error:

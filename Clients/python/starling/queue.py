@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from .attempts import JobFailure
 from .bulk import pieces
-from .crew import Function, Rules
+from .crew import Rules
 from .errors import NoMatch, StarlingError
 from .functions import Asynchronous, awaited
 from .held import Held
@@ -21,7 +21,7 @@ from .taken_job import TakenJob
 from .templates import template_json, tuple_json
 from .terminate import termination
 from .waiting import final_state
-from .work import Work
+from .workers import REFUSING, Workers
 
 
 class Schedule(NamedTuple):
@@ -45,10 +45,9 @@ class Failed(NamedTuple):
 class Queue:
     """A work queue. Jobs and results are strings; use JSON for structured data."""
 
-    def __init__(self, sessions: Sessions, name: str) -> None:
+    def __init__(self, sessions: Sessions, workers: Workers, name: str) -> None:
         self.name = name
-        self._sessions, self._spaces = sessions, Spaces.of(name)
-        self._works: set[Work] = set()
+        self._sessions, self._workers, self._spaces = sessions, workers, Spaces.of(name)
 
     async def _send(self, verb: str, /, **arguments: object) -> Members:
         request = Verb(self.name, verb, arguments)
@@ -207,14 +206,14 @@ class Queue:
             if (after := page.next) is None:
                 return found
 
-    async def take(self, timeout: float | None = None) -> Held[Any] | None:
+    async def take(self, timeout: float | None = None) -> TakenJob | None:
         """Takes the next job, as ("job", what, …). Returns None if no job arrives within the timeout.
 
         The job stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
         """
         return await TakenJob.take(self._sessions, self.name, timeout)
 
-    async def next(self, timeout: float | None) -> Held[Any] | None:
+    async def next(self, timeout: float | None) -> TakenJob | None:
         """An alias of `take`, for programs written for earlier releases."""
         return await self.take(timeout)
 
@@ -265,28 +264,20 @@ class Queue:
         - limit: the seconds that an attempt may take.
         - keep: the seconds for which results are kept. The default is a week.
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
-        - grace: the seconds that jobs may go on after SIGTERM or `stop`. They are then interrupted, and return without using an attempt.
+        - grace: the seconds that jobs may go on after SIGTERM, `stop` or `close`. They then return without using an attempt.
         - on_failure: called with a `JobFailure` after each failed attempt, for example to tell an error tracker.
 
         A job's own options override `attempts`, `limit`, `keep` and `backoff`.
         """
         rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, on_failure and awaited(on_failure), grace)
-        return await self.do_work(Asynchronous(function), rules)
-
-    async def do_work(self, function: Function, rules: Rules) -> int:
-        """Implements `work`. After the first SIGTERM it finishes the running jobs and returns."""
-        work, loop = Work(self._sessions, self.name, function, rules), asyncio.get_running_loop()
-        self._works.add(work)
-        try:
-            with termination.later(lambda: loop.call_soon_threadsafe(work.stop)), noticing_ctrl_c():
-                return await work.run()
-        finally:
-            self._works.discard(work)
+        with termination.listening(), noticing_ctrl_c():
+            if self._workers.is_refusing:
+                return await asyncio.sleep(REFUSING, 0)
+            return await self._workers.run(self.name, Asynchronous(function), rules)
 
     def stop(self) -> None:
-        """Makes all `work` calls of this object return after their running jobs."""
-        for work in self._works:
-            work.stop()
+        """Makes this client's `work` calls for this queue return after their running jobs. Any thread or signal handler may call it."""
+        self._workers.stop(self.name)
 
     async def pause(self) -> None:
         """Stops all workers from taking jobs, including those of other programs."""

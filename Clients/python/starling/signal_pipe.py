@@ -1,4 +1,4 @@
-"""Lets the heartbeat processes learn of a SIGTERM at once.
+"""Lets the heartbeat processes and a thread of this process learn of a SIGTERM at once.
 
 Python runs a signal's handler only when the main thread runs Python code. But it writes the signal's number to its wake-up descriptor
 immediately, even during a long call in C.
@@ -6,6 +6,7 @@ immediately, even during a long call in C.
 
 import asyncio
 import os
+import select
 import signal
 import threading
 from collections.abc import Callable
@@ -52,19 +53,36 @@ class SignalPipe:
         self.opened = None
 
 
+def has_sigterm(reading: int, writing: int) -> bool:
+    """Reads the pipe, and passes a SIGTERM on to its other readers."""
+    try:
+        # Bytes beyond the numbers of signals are text, which faulthandler writes at a SIGTERM.
+        if not any(byte == signal.SIGTERM or byte >= signal.NSIG for byte in os.read(reading, 4096)):
+            return False
+        os.write(writing, bytes([signal.SIGTERM]))
+    except BlockingIOError:
+        return False
+    return True
+
+
+def wait_for_sigterm(reading: int, writing: int) -> bool:
+    """Returns False if the pipe is closed first, or in a forked child, which inherits gevent's threads."""
+    process, pipe = os.getpid(), select.poll()
+    pipe.register(reading, select.POLLIN)
+    while pipe.poll() == [(reading, select.POLLIN)] and process == os.getpid():
+        if has_sigterm(reading, writing):
+            return True
+    return False
+
+
 def on_sigterm(reading: int, writing: int, callback: Callable[[], object]) -> None:
     """Calls back once, in a process that has inherited the pipe."""
     loop = asyncio.get_running_loop()
 
     def read() -> None:
-        try:
-            if signal.SIGTERM in os.read(reading, 4096):
-                loop.remove_reader(reading)
-                callback()
-                # Each client of the program has a heartbeat process, and all read this pipe.
-                os.write(writing, bytes([signal.SIGTERM]))
-        except BlockingIOError:
-            return
+        if has_sigterm(reading, writing):
+            loop.remove_reader(reading)
+            callback()
 
     loop.add_reader(reading, read)
 

@@ -11,8 +11,8 @@ from . import outage
 from .attempts import Reporter
 from .errors import PermanentError, StarlingError
 from .held import Held
-from .held_job import HeldJob
-from .jobs import Spaces, checked_result, worker_name
+from .held_job import HeldJob, duplicate
+from .jobs import Spaces, checked_result, stored_result, worker_name
 from .operations import Found
 from .seat import Seat
 from .sessions import Sessions
@@ -50,7 +50,7 @@ class TakenJob(Held[tuple[Any, ...]]):
         if timeout is not None and not timeout >= 0:
             raise ValueError(f"timeout must be a number of seconds, or None for forever, not {timeout}")
         end = time.monotonic() + (math.inf if timeout is None else timeout)
-        seat = Seat(sessions, queue, Reporter(queue).notice)
+        seat = Seat(sessions, queue, Reporter(sessions, queue).notice)
         try:
             with outage.outlasted(timeout):
                 while True:
@@ -67,11 +67,19 @@ class TakenJob(Held[tuple[Any, ...]]):
     async def acknowledge(self) -> None:
         await self.finish()
 
-    async def finish(self, *steps: Step) -> None:
-        await self.end(lambda: self._complete([*steps]))
+    async def finish(self, *steps: Step, result: str | None = None) -> None:
+        """Atomically stores the result, runs the steps and ends the job. The default result is the empty one.
 
-    async def finish_unless_done(self, *steps: Step) -> bool:
-        return bool(await self.end(lambda: self._complete([*steps], may_fail=True)))
+        After a refusal the job is still held. But if its id already has a result, it ends without the steps: `statement-failed`.
+        """
+        text = stored_result(self.held.seat.queue, steps, result)
+        if await self.end(lambda: self._complete([*steps], text)) is False and steps:
+            raise duplicate(self.held)
+
+    async def finish_unless_done(self, *steps: Step, result: str | None = None) -> bool:
+        """Like `finish`, for steps that fail if the work was already done. In that case it still ends the job, and returns False."""
+        text = stored_result(self.held.seat.queue, steps, result)
+        return bool(await self.end(lambda: self._complete([*steps], text, may_fail=True)))
 
     async def release(self, delay: float = 0.0) -> None:
         """Puts the job back after `delay` seconds. This does not count as a failed attempt."""
@@ -85,7 +93,7 @@ class TakenJob(Held[tuple[Any, ...]]):
         except (StarlingError, TypeError, ValueError):
             await self.release()
             raise
-        return bool(await self.end(lambda: self._complete(None, text)))
+        return bool(await self.end(lambda: self._complete([], text)))
 
     async def fail(self, error: BaseException | str, attempts: int) -> bool:
         """Records a failed attempt. Returns whether the job runs again."""
@@ -93,12 +101,12 @@ class TakenJob(Held[tuple[Any, ...]]):
         reply = await self.end(functools.partial(self.held.fail, error, isinstance(error, PermanentError), limit))
         return reply is not None and "retry_in" in reply
 
-    async def _complete(self, steps: list[Step] | None, result: str | None = None, may_fail: bool = False) -> bool:
+    async def _complete(self, steps: list[Step], result: str | None, may_fail: bool = False) -> bool:
         try:
-            return bool((await self.held.end("finish", steps, result=result))["status"] == "done")
+            return bool((await self.held.end("finish", steps or None, result=result))["status"] == "done")
         except StarlingError as error:
             if may_fail and error.code == "statement-failed":
-                await self.held.end("finish", [])
+                await self.held.end("finish", [], result=result)
                 return False
             raise
 

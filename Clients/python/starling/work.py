@@ -5,7 +5,7 @@ import contextlib
 import time
 
 from . import outage
-from .crew import Crew, Function, Rules
+from .crew import Crew, Function, Rules, serve
 from .errors import StarlingError
 from .functions import CLEANING
 from .held_job import HeldJob
@@ -25,9 +25,12 @@ class Work:
     """Takes and runs jobs, several at a time, until none arrives or it is stopped."""
 
     def __init__(self, sessions: Sessions, queue: str, function: Function, rules: Rules) -> None:
-        self.sessions, self.queue, self.crew = sessions, queue, Crew(queue, function, rules)
+        self.sessions, self.queue, self.crew = sessions, queue, Crew(sessions, queue, function, rules)
         self.error: Exception | None = None
-        self.was_asked_to_stop = False
+        self.loop = asyncio.get_running_loop()
+        self.places: list[asyncio.Task[None]] = []
+        self.was_asked_to_stop = self.was_interrupted = False
+        self.has_returned = asyncio.Event()
 
     def stop(self) -> None:
         """Stops taking jobs, tells the cluster, and begins the grace."""
@@ -40,36 +43,55 @@ class Work:
         if self.crew.jobs:
             self.sessions.go_on(report_stop(self.sessions, self.queue, worker_name()))
 
+    def stop_soon(self) -> None:
+        """Calls `stop` from any thread or signal handler."""
+        # The loop may have been closed.
+        with contextlib.suppress(RuntimeError):
+            self.loop.call_soon_threadsafe(self.stop)
+
+    def interrupt(self) -> None:
+        """Stops without a grace: the running jobs return at once."""
+        self.stop()
+        if not self.was_interrupted:
+            self.was_interrupted = True
+            for place in self.places:
+                place.cancel()
+
     async def run(self) -> int:
         """Returns the number of stored results. Without a limit on attempts, raises the first exception of a job."""
+        try:
+            await self.run_places()
+            # Wait until cancelled takes have ended, so that none of them delays a later job.
+            await self.sessions.finish_cleanup(CLEANING)
+        finally:
+            self.has_returned.set()
+        for place in self.places:
+            if not (self.was_interrupted and place.cancelled()):
+                place.result()
+        if self.error:
+            raise self.error.error if isinstance(self.error, FunctionExited) else self.error
+        return self.crew.done
+
+    async def run_places(self) -> None:
         self.sessions.settle()
         # Start the heartbeat process now, because a job may block this one in a long call in C.
         self.sessions.heartbeat.start()
         ended = asyncio.Event()
         reporting = asyncio.create_task(keep_reporting(self.sessions, self.queue, worker_name(), ended))
-        with outage.during(self.crew.outage):
-            places = [asyncio.create_task(self.place()) for _ in range(self.crew.rules.concurrency)]
+        with outage.during(self.crew.outage), serve(self.crew.function):
+            self.places = [asyncio.create_task(self.place()) for _ in range(self.crew.rules.concurrency)]
         try:
             with self.sessions.heartbeat.working(self.queue):
-                await asyncio.wait(places)
+                await asyncio.wait(self.places)
         except asyncio.CancelledError:
-            self.stop()
-            for place in places:
-                place.cancel()
-            await asyncio.wait(places)
+            self.interrupt()
+            await asyncio.wait(self.places)
             await self.sessions.finish_cleanup(CLEANING)
             raise
         finally:
             self.crew.stop()
             ended.set()
             self.sessions.go_on(asyncio.wait({reporting}))
-        # Wait until cancelled takes have ended, so that none of them delays a later job.
-        await self.sessions.finish_cleanup(CLEANING)
-        for place in places:
-            place.result()
-        if self.error:
-            raise self.error.error if isinstance(self.error, FunctionExited) else self.error
-        return self.crew.done
 
     async def place(self) -> None:
         """Runs one job after another."""

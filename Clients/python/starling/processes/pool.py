@@ -77,10 +77,10 @@ def converse(runner: Connection, what: str, job: CurrentJob | None) -> Outcome:
                 return Outcome(error=parcel.open())
             case ("is lost", _) if job:
                 runner.send(job.is_lost)
-            case ("progress", text) if job:
+            case ("progress" | "finish" as name, (arguments, named)) if job:
                 try:
-                    job.progress(text)
+                    getattr(job, name)(*arguments, **named)
                 except Exception as error:
                     runner.send(Parcel(error))
                 else:
-                    runner.send(None)
+                    runner.send(True)

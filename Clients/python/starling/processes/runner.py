@@ -11,6 +11,7 @@ from multiprocessing.connection import Connection
 from ..errors import PermanentError, StarlingError, TimeLimitExceeded
 from ..functions import Call
 from ..jobs import checked_result
+from ..steps import Step
 from .parcel import Parcel
 
 
@@ -27,15 +28,21 @@ class RemoteJob:
         return bool(self._ask("is lost")) or self._is_over
 
     def progress(self, text: str) -> None:
-        if isinstance(answer := self._ask("progress", str(text)), Parcel):
-            raise answer.open()
+        self._ask("progress", str(text))
 
-    def _ask(self, question: str, text: str = "") -> object:
+    def finish(self, *steps: Step, result: str | None = None) -> None:
+        if not self._ask("finish", *steps, result=result):
+            raise StarlingError("session-expired", f"job {self.id} is no longer with this function, so it cannot be finished")
+
+    def _ask(self, question: str, *arguments: object, **named: object) -> object:
         with self._lock:
             if self._is_over:
                 return None
-            self._worker.send((question, text))
-            return self._worker.recv()
+            self._worker.send((question, (arguments, named)))
+            answer = self._worker.recv()
+        if isinstance(answer, Parcel):
+            raise answer.open()
+        return answer
 
 
 class Runner:

@@ -4,7 +4,7 @@ import sys
 from dataclasses import dataclass
 
 from ..attempts import ERROR_LENGTH, LONGEST_PAUSE, TRACEBACK_LENGTH
-from ..jobs import PRIORITIES, Backoff, checked_result, pauses
+from ..jobs import PRIORITIES, Backoff, pauses, stored_result
 from ..operations import Members, present
 from ..steps import Step
 from ..templates import ANY
@@ -77,11 +77,11 @@ class Working(StoredQueue):
     def finish(
         self, ticket: str, result: str | None = None, keep: float = WEEK, steps: list[Step] | None = None, next: Members | None = None
     ) -> Members:
-        text, status = checked_result(result), "lost"
+        text, status = stored_result(self.name, steps or [], result), "lost"
         if id := self.job_of(ticket):
             job = self.job(id)
             self.remove_job(id)
-            status = self.file(id, job, text, keep) if steps is None or result is not None else "done"
+            status = "done" if text is None else self.file(id, job, text, keep)
             if steps and status == "done":
                 self.store.run({"steps": steps}, None)
         return present({"status": status, "next": None if next is None else self.take(**next)})

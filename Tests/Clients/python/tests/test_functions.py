@@ -12,6 +12,7 @@ from unittest import mock
 
 from starling import StarlingError, functions, plain, terminate
 from starling.portal import Portal
+from starling.signal_pipe import signal_pipe
 from starling.terminate import termination
 
 from .memory import Memory, connect
@@ -142,6 +143,11 @@ class PlainWorkTests(unittest.TestCase):
         self.queue.work(lambda _: str(1 / 0), timeout=0, attempts=1, on_failure=lambda failure: states.append(self.queue.state(failure.id)))
         self.assertEqual([(state.id, state.status) for state in states], [(id, "failed")])
 
+    def forget_sigterm(self):
+        termination.watcher.join()
+        signal_pipe.forget()
+        termination.forget()
+
     def test_another_thread_stops_it(self):
         threading.Timer(0.05, self.queue.stop).start()
         self.assertEqual(self.queue.work(lambda job: job), 0)
@@ -155,7 +161,7 @@ class PlainWorkTests(unittest.TestCase):
             self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
             return job
 
-        self.addCleanup(setattr, termination, "was_told", False)
+        self.addCleanup(self.forget_sigterm)
         with mock.patch.object(threading, "Timer") as timer:
             self.assertEqual(self.queue.work(function), 1)
         timer.assert_called_once_with(terminate.CLEANING, os.kill, (os.getpid(), signal.SIGTERM))
@@ -176,22 +182,24 @@ class PlainWorkTests(unittest.TestCase):
         for concurrency in (1, 2):
             ended, sender = threading.Event(), threading.Thread(target=send)
             self.queue.add("job")
-            with mock.patch.object(threading, "Timer"), mock.patch.object(termination, "was_told", False):
+            with mock.patch.object(threading, "Timer"):
                 self.queue.work(lambda _, sender=sender: sender.start(), concurrency=concurrency)
             ended.set()
             sender.join()
+            self.forget_sigterm()
         self.assertEqual(late, [])
 
     def test_sigterm_ends_a_process_that_a_job_has_forked(self):
         def function(_):
-            child = multiprocessing.get_context("fork").Process(target=lambda: os.kill(os.getpid(), signal.SIGTERM))
+            child = multiprocessing.get_context("fork").Process(target=time.sleep, args=[60])
             child.start()
+            child.terminate()
             child.join()
             return str(child.exitcode)
 
         id = self.queue.add("job")
         self.queue.work(function, timeout=0)
-        self.assertEqual(self.queue.result(id), str(-signal.SIGTERM))
+        self.assertEqual((self.queue.result(id), termination.was_told), (str(-signal.SIGTERM), False))
 
     def test_a_programs_own_handler_of_sigterm_stays(self):
         handler = mock.Mock()

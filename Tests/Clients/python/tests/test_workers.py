@@ -149,7 +149,7 @@ class WorkerTests(unittest.IsolatedAsyncioTestCase):
         self.assertFalse(await first.finish_unless_done(impossible))
         with self.assertRaisesRegex(StarlingError, "statement-failed"):
             await second.finish(impossible)
-        self.assertEqual([await self.state(job.id) for job in (first, second)], [("unknown", 0), ("running", 1)])
+        self.assertEqual([await self.state(job.id) for job in (first, second)], [("done", 2), ("running", 1)])
         self.assertTrue(await self.queue.fail(second, "sold out", 3))
 
     async def test_a_forgotten_job_returns_without_a_death(self):

@@ -11,9 +11,9 @@ from django.db import connections
 
 from ....crew import Rules
 from ....functions import in_thread
-from ....plain_queue import Queue, prepared
+from ....plain_queue import prepared
 from ....portal import result_of
-from ....terminate import termination
+from ....workers import Workers
 from ...backend import StarlingBackend
 from ...interface import tasks
 from ...schedules import Schedules
@@ -42,35 +42,31 @@ class Command(BaseCommand):  # type: ignore[misc]
             # The processes must not share a connection.
             connections.close_all()
         with contextlib.ExitStack() as stack:
-            works = {}
+            works = []
             for name in names:
                 queue, worker = backend.client.queue(name), Worker(backend, name)
                 hook = in_thread(worker.failed)
                 rules = Rules(options["timeout"], 1, options["concurrency"], None, None, None, hook, options["grace"], len(names))
-                works[queue] = stack.enter_context(prepared(queue, worker.run, rules, options["processes"]))
+                works.append(stack.enter_context(prepared(queue, worker.run, rules, options["processes"])))
             for name in names:
                 self.stderr.write(f"running the tasks of the queue {name}", style_func=str)
                 stack.enter_context(Schedules(backend, name).kept())
-            run_together(works)
+            run_together(backend.client._inner._workers, works)
 
 
-def run_together(works: dict[Queue, Callable[[], int]]) -> None:
-    """Runs the work of each queue. An error or SIGTERM stops all."""
-
-    def stop() -> None:
-        for queue in works:
-            queue.stop()
+def run_together(workers: Workers, works: list[Callable[[], int]]) -> None:
+    """Runs the work of each queue. An error ends the command, so it stops all workers."""
 
     def run(work: Callable[[], int]) -> None:
         try:
             work()
         except BaseException:
-            stop()
+            workers.stop()
             raise
 
-    first, *rest = works.values()
-    # The main thread serves the first queue, because only it gets signals.
-    with termination.later(stop), ThreadPoolExecutor(len(works)) as threads:
+    first, *rest = works
+    # The main thread serves the first queue, because only there can a time limit end a blocking call.
+    with ThreadPoolExecutor(len(works)) as threads:
         others = [threads.submit(run, work) for work in rest]
         run(first)
         for other in others:
