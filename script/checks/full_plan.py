@@ -56,6 +56,8 @@ def client_jobs() -> list[Job]:
         job = replace(job, command=f"STARLING_PROGRAM=$PWD/{PROGRAM} {job.command}", needs=PROGRAMS)
         if file.stem in ("test_curl", "test_invoices"):
             jobs.append(replace(job, kind=Kind.WAITING))
+        elif file.stem in ("test_bot", "test_subscriber"):
+            jobs.append(job)
         else:
             jobs.append(replace(job, is_timed=True, covers=(*job.covers, "Examples/node-shop/*.test.js")))
     return jobs
