@@ -25,9 +25,9 @@ PAUSE = 0.02
 # These outcomes mean that a load does not do what its description says.
 MISTAKES = {"malformed", "invalid-template", "invalid-space", "unknown-token", "not-found", "400", "404"}
 DESCRIPTION = f"""Fills three servers with posts. Then one member or visitor repeats each kind of costly request, while another member
-posts {POSTS_A_SECOND} times a second. Exits with 1 unless no post is refused, 99 % of them take at most a second, /livez always
-responds within {PROBE_TIMEOUT} s, and each server stays within its memory. A post without a response in {PATIENCE} s counts as refused.
-Takes five minutes, and two more to fill the site."""
+posts {POSTS_A_SECOND} times a second. No post may be refused, 99 % of them must take at most a second, /livez must always
+respond within {PROBE_TIMEOUT} s, and each server must stay within its memory.
+A post without a response in {PATIENCE} s counts as refused. Takes five minutes, and two more to fill the site."""
 HEADER = f"{'load':9}{'posts':>6}{'refused':>8}{'p50 ms':>8}{'p99 ms':>8}{'max ms':>8}{'/livez fails':>13}{'MiB':>6}  costly requests"
 
 
@@ -45,6 +45,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--posts", type=positive(int), default=300_000, help="posts of a new site; with fewer, the loads examine fewer (300000)")
     add("--memory-limit", type=positive(int), default=1024, metavar="MIB", help="each server's memory-mebibytes (1024)")
     add("--data", type=Path, metavar="FOLDER", help="keep the filled site here, or use the one that is here; loads run on a copy")
+    add("--require", action="store_true", help="exit 1 when a figure is missed")
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
     add("--no-build", dest="build", action="store_false", help="do not build the release first")
     add("--keep", action="store_true", help="keep the servers' data and logs")
@@ -144,4 +145,4 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         missed += [f"missed beside {name}: {sentence}" for sentence in result.misses(options.memory_limit)]
     say(f"other programs used {100 * others.read():.0f} % of the machine")
     say("\n".join(missed) or "all requirements are met")
-    return 1 if missed else 0
+    return 1 if missed and options.require else 0

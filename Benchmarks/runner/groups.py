@@ -27,9 +27,9 @@ DESCRIPTION = """Compares the processor time of three servers for a post to a gr
 asked to be notified. Also compares Home with 20 groups and without, as a page and in an app. Then cancels an event of 2,000 members,
 kills the leader, and waits for the last mail or push. Takes five minutes."""
 MEMBERS, GROUPS = 2000, 20
-POST, PAGE, APP = f"a post to {MEMBERS:,}", "Home, the page", "Home in an app"
+PAGE, APP = "Home, the page", "Home in an app"
 WITH, WITHOUT = "with groups", "without"
-HIGHEST_RATIOS = {POST: 2.0, PAGE: 1.2, APP: 1.2}
+HIGHEST_POST_RATIO, HIGHEST_HOME_RATIO = 2.0, 1.2
 # A virtual machine's speed can halve from one second to the next. So runs are short, and there are many.
 POSTS_PER_RUN, READS_PER_CONNECTION = 5, 3
 POSTS_FOR_ENTRIES = 100
@@ -47,6 +47,7 @@ class Page(report.Page):
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="script/bench groups", description=DESCRIPTION)
     add = parser.add_argument
+    add("--members", type=positive(int), default=MEMBERS, help=f"of the large group and of the event ({MEMBERS})")
     add("--connections", type=positive(int), default=16, help="clients that read Home at once (16)")
     add("--repeats", type=positive(int), default=60, help="pairs of runs (60)")
     add("--require", action="store_true", help="exit with 1 if a figure is missed")
@@ -99,8 +100,8 @@ def measure_homes(site: GroupSite, options: argparse.Namespace) -> dict[str, Cos
         return {what: compare(site, options.repeats, partial(read, what)) for what in (PAGE, APP)}
 
 
-def measure_posts(site: GroupSite, repeats: int) -> tuple[Costs, float]:
-    word = site.add_crowd(MEMBERS)
+def measure_posts(site: GroupSite, members: int, repeats: int) -> tuple[Costs, float]:
+    word = site.add_crowd(members)
 
     def post(side: str, count: int = POSTS_PER_RUN) -> int:
         posts = [site.post(AUTHORS[1], word) if side == WITH else site.post(OWNER) for _ in range(count)]
@@ -121,7 +122,8 @@ def figures(costs: dict[str, Costs], entries: float, cancelled: cancellation.Res
     for what, sides in costs.items():
         ratio = statistics.median(one / other for one, other in zip(sides[WITH], sides[WITHOUT], strict=True))
         times = " against ".join(f"{statistics.median(sides[side]):,.0f}" for side in (WITH, WITHOUT))
-        rows.append((what, f"{ratio:.2f} times ({times} µs)", f"at most {HIGHEST_RATIOS[what]:g} times", ratio <= HIGHEST_RATIOS[what]))
+        highest = HIGHEST_HOME_RATIO if what in (PAGE, APP) else HIGHEST_POST_RATIO
+        rows.append((what, f"{ratio:.2f} times ({times} µs)", f"at most {highest:g} times", ratio <= highest))
     return rows + cancellation.figures(cancelled, CANCELLATION_SECONDS)
 
 
@@ -132,11 +134,11 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     site = GroupSite(options.starling, processes, work, say)
     say(f"reading Home with {GROUPS} groups, and without")
     costs = measure_homes(site, options)
-    say(f"posting to {MEMBERS:,} members, and to as many followers")
-    costs[POST], entries = measure_posts(site, options.repeats)
+    say(f"posting to {options.members:,} members, and to as many followers")
+    costs[f"a post to {options.members:,}"], entries = measure_posts(site, options.members, options.repeats)
     site.cluster.stop()
-    say(f"cancelling an event of {MEMBERS:,} members, and killing the leader")
-    cancelled = cancellation.measure(Program(options.starling, work / "club"), MEMBERS, CANCELLATION_SECONDS)
+    say(f"cancelling an event of {options.members:,} members, and killing the leader")
+    cancelled = cancellation.measure(Program(options.starling, work / "club"), options.members, CANCELLATION_SECONDS)
     page: Page = {
         "what": options.what,
         "date": datetime.date.today().isoformat(),

@@ -11,8 +11,8 @@ from processes import Processes, Say
 
 FACTOR = 3
 DESCRIPTION = f"""Applies everyday and costly commands in one process, and compares the work that each is charged with its processor time.
-Exits with 1 if an everyday command is charged more than {FACTOR} times its cost, or a costly one takes more than {FACTOR} times its
-charge. Prices are those of a 2 GHz Xeon, so a much faster machine misses the first limit. Takes half a minute."""
+An everyday command may be charged {FACTOR} times its cost, and a costly one may take {FACTOR} times its charge.
+Prices are those of a 2 GHz Xeon, so a much faster machine misses the first limit. Takes half a minute."""
 
 
 @dataclass(frozen=True)
@@ -40,6 +40,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="script/bench prices", description=DESCRIPTION)
     add = parser.add_argument
     add("--level", type=positive(int), default=12, help="the feature level whose prices apply, from 11 on (12)")
+    add("--require", action="store_true", help="exit 1 when a figure is missed")
     add("--program", default=".build/release/tuplespace-benchmark", metavar="PATH", help="the program that measures")
     add("--no-build", dest="build", action="store_false", help="do not build it first")
     add("--keep", action="store_true", help="keep the tuple file")
@@ -64,4 +65,4 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     say("\n".join(row.line() for row in rows))
     missed = [f"missed: {row.command} is charged {row.ratio:.2f} times its cost" for row in rows if row.is_missed]
     say("\n".join(missed) or "all requirements are met")
-    return 1 if missed else 0
+    return 1 if missed and options.require else 0

@@ -30,6 +30,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add, choice = parser.add_argument, parser.add_mutually_exclusive_group().add_argument
     choice("--only", type=names(tuple(PARTS)), default=tuple(PARTS), metavar="PARTS", help=f"some of {','.join(PARTS)} (all)")
     choice("--redraw", action="store_true", help="measure nothing: rewrite the tables and plots from the stored figures")
+    add("--dry-run", action="store_true", help="measure, but store nothing")
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
     add("--before", metavar="PATH", help="the last release, which the part timelines compares with")
     add("--clients", default=".build/release/chaos-clients", metavar="PATH", help="the writers of the part failover")
@@ -100,6 +101,9 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         except Failure as problem:
             say(f"== {name} has failed, and keeps its figures: {problem}")
             again.append(name)
+            continue
+        if options.dry_run:
+            say(f"== {name} would rewrite {len(publish_pages.files(Path(), results))} files")
             continue
         publish_pages.save(Path(), results)
         others = results[name]["others"]

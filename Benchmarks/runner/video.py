@@ -11,6 +11,7 @@ from pathlib import Path
 from cluster import Cluster
 from failure import Failure
 from microblog import account, ask
+from options import positive
 from pictures import private, wait_for_copies
 from processes import Processes, Say
 
@@ -22,11 +23,15 @@ HDR = (
     " -color_trc arib-std-b67 -color_primaries bt2020 -colorspace bt2020nc"
 )
 MIB = 1 << 20
+# Servers store a video in pieces of this size.
+PIECE_BYTES = 4 * MIB
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="script/bench video", description=DESCRIPTION)
     add = parser.add_argument
+    add("--mebibytes", type=positive(int), default=98, help="of the large video (98)")
+    add("--seconds", type=positive(int), default=20, help="of the video that is converted (20)")
     add("--starling", default=".build/release/starling", metavar="PATH", help="the program to measure")
     add("--no-build", dest="build", action="store_false", help="do not build the release first")
     add("--keep", action="store_true", help="keep the servers' data and logs")
@@ -67,7 +72,7 @@ def largest(processes: Processes, cluster: Cluster, token: str, file: Path, say:
         seconds = time.monotonic() - began
         if not address:
             raise Failure("a playable video was not ready after its upload")
-        wait_for_copies(cluster, 25)
+        wait_for_copies(cluster, file.stat().st_size // PIECE_BYTES + 1)
         processes.run(["curl", "-fsS", "-o", "/dev/null", address.replace(first, second)], 600)
         return seconds
 
@@ -91,6 +96,8 @@ def conversion(processes: Processes, cluster: Cluster, token: str, file: Path, s
     say(f"the conversion took {time.monotonic() - began:.0f} s")
     times["after"] = posts(url, token, 300)
     for part, values in times.items():
+        if not values:
+            continue
         say(f"a post {part} it: median {statistics.median(values):.2f} ms, p99 {statistics.quantiles(values, n=100)[98]:.1f} ms")
     say(f"elections: {cluster.metrics(leader)['starling_raft_term'] - term:.0f}")
 
@@ -99,8 +106,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     if options.build:
         processes.build("starling")
     say("making two videos")
-    large = repeated(processes, NOISE, f"-fs {98 * MIB}", work / "large.mp4")
-    phone = repeated(processes, HDR, "-t 20", work / "phone.mov")
+    large = repeated(processes, NOISE, f"-fs {options.mebibytes * MIB}", work / "large.mp4")
+    phone = repeated(processes, HDR, f"-t {options.seconds}", work / "phone.mov")
     cluster = Cluster(options.starling, processes, work / "cluster", say)
     cluster.start(flags=["--no-request-limits"])
     cluster.wait_ready()

@@ -112,6 +112,16 @@ def network_jobs() -> list[Job]:
     ]
 
 
+def benchmark_jobs() -> list[Job]:
+    """Their figures do not count, so the programs of the tests will do. Only root may sample the kernel with perf."""
+    check = "python3 Benchmarks/runner check"
+    jobs = [
+        Job(f"benchmarks/{mode}", f"{check} --part {mode} --programs {builds.BUILT}", Kind.LOAD, ("build/programs",))
+        for mode in parts_of(check)
+    ]
+    return [replace(job, requires=(ROOT,)) if job.name == "benchmarks/profiles" else job for job in jobs]
+
+
 def package_jobs() -> list[Job]:
     def check(name: str, command: str, *needs: str, kind: Kind = Kind.WAITING, is_timed: bool = False) -> Job:
         return Job(f"packages/{name}", f"python3 packaging/{command}", kind, needs, (ROOT,), is_timed, downloads=True)
@@ -168,6 +178,7 @@ def jobs() -> list[Job]:
         *problem_jobs(),
         *full_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
         *network_jobs(),
+        *benchmark_jobs(),
         *package_jobs(),
         Job("build/tuba", "python3 packaging/prepare.py tuba", Kind.BUILD, requires=(ROOT,), takes_slot=False),
         Job("tuba", f"python3 packaging/check_tuba.py {PROGRAM}", needs=(*RELEASE, "build/tuba"), requires=(ROOT,)),

@@ -2,7 +2,7 @@
 
 import unittest
 
-from groups import PAGE, POST, WITH, WITHOUT, figures
+from groups import PAGE, WITH, WITHOUT, figures
 
 CANCELLED = {"members": 2000, "told": 2000, "reached": 2000, "missing": 0, "seconds": 600}
 
@@ -10,7 +10,7 @@ CANCELLED = {"members": 2000, "told": 2000, "reached": 2000, "missing": 0, "seco
 class FigureTests(unittest.TestCase):
     def test_each_figure_has_its_own_bound(self) -> None:
         costs = {WITH: [150.0, 300.0, 900.0], WITHOUT: [100.0, 200.0, 100.0]}
-        self.assertEqual([met for *_, met in figures({POST: costs, PAGE: costs}, 1.01, CANCELLED)], [True, True, False, True, True])
+        self.assertEqual([met for *_, met in figures({"a post": costs, PAGE: costs}, 1.01, CANCELLED)], [True, True, False, True, True])
 
     def test_a_second_log_entry_is_a_miss(self) -> None:
         self.assertFalse(figures({}, 2, CANCELLED)[0][3])
