@@ -10,4 +10,4 @@ with starling.connect(timeout=600) as client:
     queue = client.queue("invoices")
     orders = [json.dumps([number, [number, 250]]) for number in range(int(sys.argv[1]))]
     for id in queue.add_all(orders):
-        print(queue.result(id, timeout=None), flush=True)
+        print(queue.wait(id), flush=True)
