@@ -69,6 +69,20 @@ def handler_closes_and_exits():
     client.queue(NAME).work(job, concurrency=2)
 
 
+def handler_closes_and_raises():
+    client = starling.connect()
+    signal.signal(signal.SIGTERM, lambda *_: client.close() or sys.exit(0))
+    client.queue(NAME).work(job)
+
+
+def close_interrupted():
+    signal.signal(signal.SIGALRM, signal.default_int_handler)
+    with contextlib.suppress(KeyboardInterrupt), starling.connect() as client:
+        with until_sigterm():
+            in_thread(client)
+        signal.alarm(1)
+
+
 def block():
     with starling.connect() as client, until_sigterm():
         in_thread(client)

@@ -20,6 +20,8 @@ WAYS = {
     "handler_stops": ("done", 0),
     "handler_closes": ("done", 0),
     "handler_closes_and_exits": ("done", 0),
+    "handler_closes_and_raises": ("returned", 0),
+    "close_interrupted": ("returned", 0),
     "block": ("done", 0),
     "block_with_ctrl_c": ("returned", 0),
     "async_block": ("done", 0),
