@@ -45,7 +45,7 @@ const withCluster = (body) => async () => {
     }
 };
 
-describe("a worker", { concurrency: true }, () => {
+describe("a worker", { concurrency: true, timeout: 300_000 }, () => {
     it("sends one command for each job", withCluster(async ({ queue, sent }) => {
         await queue.addAll(["ann", "bob", "cy"]);
         assert.equal(await queue.work((job, { attempt }) => `${job} ${attempt}`, { timeout: 0 }), 3);
