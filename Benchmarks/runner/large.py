@@ -178,7 +178,7 @@ def cold(site: LargeSite, figures: dict[str, float]) -> list[str]:
     connection, recent, lines = connect(site), f"/api/v1/statuses/{site.contents['samples'][-1]}", []
     for what, some in paths.items():
         measured = []
-        for path in some[1::2]:
+        for path in some[1::2] or some:
             forget_files(site)
             before = read_bytes(site)
             measured.append((timed(connection, site, path), (read_bytes(site) - before) / PAGE_BYTES))

@@ -46,6 +46,8 @@ class Mode(NamedTuple):
 PROGRAM = "--no-build --starling {programs}/starling"
 REPORTED = PROGRAM + " --out {out}"
 BEFORE, CLIENTS = "--before {programs}/starling", "--clients {programs}/chaos-clients"
+# A server catches up by a snapshot only if it is over 10,000 entries behind.
+SMALL_STATE = "--quick --tuples 2000 --trailing 200 --entries 12000"
 DEFAULT = "writes"
 MODES = {
     DEFAULT: Mode(options.parse, peers.run, [f"{REPORTED} --windows 4x2 --seconds 0.3 --repeats 1"]),
@@ -72,9 +74,7 @@ MODES = {
     "profiles": Mode(profiles.parse, profiles.run, [f"{PROGRAM} --seconds 1 --posts 1000"]),
     "video": Mode(video.parse, video.run, [f"{PROGRAM} --mebibytes 9 --seconds 1"]),
     "pictures": Mode(pictures.parse, pictures.run, [f"{REPORTED} --gigabytes 0.01 --seconds 1"]),
-    "storage": Mode(
-        storage_options.parse, storage.run, [f"{REPORTED} --quick --tuples 2000 --trailing 200 --entries 12000 --repeats 1 --seeds 1"]
-    ),
+    "storage": Mode(storage_options.parse, storage.run, [f"{REPORTED} {SMALL_STATE} --repeats 1 --seeds 1 --seconds 2"]),
     "failover": Mode(failover.parse, failover.run, [f"{REPORTED} {CLIENTS} --kills 1 --transfers 1 --restarts 1"]),
     "paired": Mode(paired.parse, paired.run, [BEFORE + " --after {programs}/starling --out {out} --windows 4x2 --seconds 0.3 --repeats 1"]),
 }

@@ -15,7 +15,14 @@ Tables = dict[str, Table]  # by the name of their place on the page
 ETCD_TLS, ETCD_PLAIN = "etcd with TLS", "etcd without TLS"
 TIMES_LAST_RELEASE = "times the last release"
 LATEST_EVENT, CLOSED_STREAMS = "latest event, ms", "closed streams"
-SYSTEMS = {"starling": "Starling", "etcd": ETCD_PLAIN, "etcd-tls": ETCD_TLS, "bare": "bare loop", "nats": "NATS"}
+SYSTEMS = {
+    "starling": "Starling",
+    "etcd": ETCD_PLAIN,
+    "etcd-tls": ETCD_TLS,
+    "etcd-spread": "etcd, spread",
+    "bare": "bare loop",
+    "nats": "NATS",
+}
 WORKERS = {"python": "Starling, Python", "javascript": "Starling, JavaScript", "celery": "Celery", "rq": "RQ"}
 EVENTS = {"kill": "the leader is killed", "transfer": "the leader hands over", "restart": "all servers restart in turn"}
 REQUESTS = {

@@ -17,7 +17,10 @@ from processes import Processes, Say
 from samples import Samples
 from servers import NAMES
 
-WARM_UP, BEFORE, AFTER, SETTLE, AGAIN, STEP = 3.0, 15.0, 15.0, 3.0, 15.0, 0.5  # seconds
+# The seconds of each usual rate, and of each point of the series.
+WINDOW, STEP = 15.0, 0.5
+# The load settles for this share of a window before it counts.
+SETTLING = 0.2
 KEEP_ALL = ["--trailing-entries", "1000000000", "--trailing-mebibytes", "1000000"]
 MEMORY = "/dev/shm"
 FIRST = 1 << 20
@@ -138,7 +141,7 @@ def grow(cluster: Cluster, leader: str, others: Sequence[str], options: argparse
 
 
 def catch_up(cluster: Cluster, prepared: Prepared, way: str, options: argparse.Namespace, work: Path) -> Returned:
-    away = prepared["away"]
+    away, window = prepared["away"], options.seconds
     others = [name for name in NAMES if name != away]
     flags = KEEP_ALL if way == "log" else []
     cluster.start(others, flags)
@@ -148,22 +151,22 @@ def catch_up(cluster: Cluster, prepared: Prepared, way: str, options: argparse.N
     leader = cluster.leader()
     path = work / "catch-up.samples"
     load = cluster.start_load(path, size=options.size, first=FIRST + (1 << 25), names=others)
-    time.sleep(WARM_UP + BEFORE)
+    time.sleep((1 + SETTLING) * window)
     behind = int(cluster.metrics(leader)["starling_proposals_committed_total"]) - prepared["had"]
     began = cluster.start([away], flags)
     done = wait_caught_up(cluster, leader, away)
-    time.sleep(AFTER)
+    time.sleep(window)
     by_snapshot = cluster.said(away, "caught up by a snapshot", began) is not None
     cluster.kill([away])
     gone = time.monotonic()
-    time.sleep(SETTLE + AGAIN + 1)  # The load writes its samples once a second.
+    time.sleep((1 + SETTLING) * window + 1)  # The load writes its samples once a second.
     cluster.processes.stop([load])
     samples = Samples.read(path)
     path.unlink()
     if by_snapshot != (way == "snapshot"):
         raise Failure(f"the server was to catch up by {way}, and did not")
-    series: Series = {"from": -BEFORE, "step": STEP, "rates": [round(rate) for rate in samples.rates(began - BEFORE, done + AFTER, STEP)]}
-    return {"behind": behind, "seconds": done - began, **compare(samples, began, done, gone), "series": series}
+    series: Series = {"from": -window, "step": STEP, "rates": [round(rate) for rate in samples.rates(began - window, done + window, STEP)]}
+    return {"behind": behind, "seconds": done - began, **compare(samples, began, done, gone, window), "series": series}
 
 
 def wait_caught_up(cluster: Cluster, leader: str, away: str) -> float:
@@ -178,11 +181,11 @@ def wait_caught_up(cluster: Cluster, leader: str, away: str) -> float:
     return time.monotonic()
 
 
-def compare(samples: Samples, began: float, done: float, gone: float) -> Comparison:
-    before, during = samples.window(began - BEFORE, began), samples.window(began, done)
-    after = samples.window(done, done + AFTER)
+def compare(samples: Samples, began: float, done: float, gone: float, window: float = WINDOW) -> Comparison:
+    before, during = samples.window(began - window, began), samples.window(began, done)
+    after = samples.window(done, done + window)
     worst = min(samples.rates(began, max(done, began + 1), 1.0))
-    again = samples.window(gone + SETTLE, gone + SETTLE + AGAIN)
+    again = samples.window(gone + SETTLING * window, gone + (1 + SETTLING) * window)
     # A third server takes its share of this machine's cores and disk, catching up or not: what counts is what three usually do. That is
     # measured afterwards, when the state has grown; how the rate drifts with that, the same two servers show before and afterwards.
     usual = after["rate"] * math.sqrt(before["rate"] / again["rate"])

@@ -4,6 +4,7 @@ import argparse
 from collections.abc import Sequence
 
 from options import OUT, names, page_name, positive
+from storage_catch_up import WINDOW
 
 PARTS = ("restart", "snapshot", "catch-up", "simulator")
 FULL = {
@@ -34,6 +35,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--repeats", type=positive(int), help="repetitions of restarts (5)")
     add("--snapshot-repeats", type=positive(int), help="repetitions of snapshots, each with a new cluster (3)")
     add("--catch-up-repeats", type=positive(int), help="repetitions of either way to catch up (3)")
+    add("--seconds", type=positive(float), default=WINDOW, help=f"how long a usual rate of writes is measured, at most ({WINDOW:g})")
     add("--seeds", type=positive(int), help="seeds that the simulator runs (1000)")
     add("--curve", choices=("yes", "no"), default="yes", help="encrypt (yes)")
     add("--require", action="store_true", help="exit 1 when a figure is missed")

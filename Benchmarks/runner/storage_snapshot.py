@@ -12,7 +12,8 @@ from processes import Say
 from samples import Samples
 from servers import NAMES
 
-WARM_UP, BEFORE, PAUSE = 3.0, 6.0, 2.0  # seconds
+# Seconds. A shorter --seconds shortens each of them.
+WARM_UP, BEFORE, PAUSE = 3.0, 6.0, 2.0
 FIRST = 1 << 25
 
 
@@ -34,17 +35,18 @@ def measure(cluster: Cluster, options: argparse.Namespace, work: Path, say: Say,
     """The latencies of one load before and while the leader takes a snapshot, then a follower, then all."""
     path = work / "snapshot.samples"
     load = cluster.start_load(path, size=options.size, first=FIRST)
-    time.sleep(WARM_UP)
+    warm_up, before, pause = (min(usual, options.seconds) for usual in (WARM_UP, BEFORE, PAUSE))
+    time.sleep(warm_up)
     taken = []
     for who, names in (("leader", [cluster.leader()]), ("follower", followers(cluster)[:1]), ("all", list(NAMES))):
-        time.sleep(BEFORE)
+        time.sleep(before)
         taken.append((who, *cluster.take_snapshots(names)))
-        time.sleep(PAUSE)
+        time.sleep(pause)
     time.sleep(1)  # The load writes its samples once a second.
     cluster.processes.stop([load])
     samples = Samples.read(path)
     path.unlink()
-    results: list[Snapshot] = [{"repeat": repeat, "who": who, **compare(samples, start, end)} for who, start, end in taken]
+    results: list[Snapshot] = [{"repeat": repeat, "who": who, **compare(samples, start, end, before)} for who, start, end in taken]
     for result in results:
         say(
             f"snapshot by {result['who']:8}: {result['during']['seconds']:.2f} s, p99 "
@@ -60,9 +62,9 @@ def followers(cluster: Cluster) -> list[str]:
     return [name for name in NAMES if name != leader]
 
 
-def compare(samples: Samples, start: float, end: float) -> Comparison:
+def compare(samples: Samples, start: float, end: float, seconds: float = BEFORE) -> Comparison:
     """The load in the seconds before a snapshot, and from its beginning to its end."""
-    before, during = samples.window(start - BEFORE, start), samples.window(start, end)
+    before, during = samples.window(start - seconds, start), samples.window(start, end)
     return {"before": before, "during": during, "ratio": during["p99_ms"] / before["p99_ms"]}
 
 
