@@ -60,6 +60,7 @@ class SlowLink:
     def __init__(self, server_port: int, round_trip_seconds: float, bits_a_second: float) -> None:
         self.server_port, self.round_trip = server_port, round_trip_seconds
         self.up, self.down = (Direction(bits_a_second, round_trip_seconds / 2) for _ in range(2))
+        self.connected: list[float] = []  # when each connection began, by the wall clock
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port: int = self.listener.getsockname()[1]
         self.runner, self.closing = asyncio.Runner(loop_factory=asyncio.new_event_loop), asyncio.Event()
@@ -77,6 +78,7 @@ class SlowLink:
         server.close()
 
     async def relay(self, from_client: asyncio.StreamReader, to_client: asyncio.StreamWriter) -> None:
+        self.connected.append(time.time())
         # asyncio turns Nagle's algorithm off only for sockets that it has made itself.
         to_client.get_extra_info("socket").setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         with suppress(OSError, asyncio.CancelledError), closing(to_client):

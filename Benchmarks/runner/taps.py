@@ -34,6 +34,7 @@ Times = dict[str, dict[str, list[float]]]  # milliseconds by step and program, o
 
 class Page(report.Page):
     times: Times
+    connections: Times  # the new ones during each step
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -53,7 +54,8 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     return options
 
 
-def visit(site: TapsSite, link: SlowLink, key_hash: str, options: argparse.Namespace, processes: Processes) -> dict[str, float]:
+def visit(site: TapsSite, link: SlowLink, key_hash: str, options: argparse.Namespace, processes: Processes) -> dict[str, list[float]]:
+    """Returns when each step began and ended, in milliseconds since 1970."""
     events = [site.invite(), site.invite()]
     post = site.post(site.others[0], site.group["name"])
     plan = Visit(
@@ -81,14 +83,13 @@ def ratio(sides: dict[str, list[float]]) -> float:
     return statistics.median(after / before for after, before in zip(sides[AFTER], sides[BEFORE], strict=True))
 
 
-def comparison(times: Times) -> list[str]:
-    def cell(values: list[float]) -> str:
-        return f"{statistics.median(values):,.0f} ({min(values):,.0f}–{max(values):,.0f})"
-
-    programs = list(times[TAP])
-    is_compared = BEFORE in programs
-    rows = [(step, *map(cell, sides.values()), *([f"{ratio(sides):.2f}"] if is_compared else [])) for step, sides in times.items()]
-    return report.table(("step", *(f"{name}, ms" for name in programs), *(["ratio"] if is_compared else [])), rows)
+def comparison(times: Times, connections: Times) -> list[str]:
+    programs, rows = list(times[TAP]), []
+    for step, sides in times.items():
+        spreads = [f"{statistics.median(values):,.0f} ({min(values):,.0f}–{max(values):,.0f})" for values in sides.values()]
+        opened = " → ".join(f"{statistics.median(counts):g}" for counts in connections[step].values())
+        rows.append((step, *spreads, f"{ratio(sides):.2f}" if BEFORE in sides else "–", opened))
+    return report.table(("step", *(f"{name}, ms" for name in programs), "ratio", "new connections"), rows)
 
 
 def missed(times: Times) -> list[str]:
@@ -105,6 +106,7 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     described, certificate = machine.describe(work), Certificate(processes, work)
     programs = ({BEFORE: options.before} if options.before else {}) | {AFTER: options.starling}
     times: Times = {}
+    connections: Times = {}
     with ExitStack() as stack:
         sides = {}
         for name, program in programs.items():
@@ -115,8 +117,11 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         for repeat in range(options.repeats):
             for name in list(programs)[:: -1 if repeat % 2 else 1]:
                 say(f"visit {repeat + 1} of {options.repeats}: {name}")
-                for step, milliseconds in visit(*sides[name], certificate.key_hash, options, processes).items():
-                    times.setdefault(step, {side: [] for side in programs})[name].append(milliseconds)
+                site, link = sides[name]
+                for step, (began, ended) in visit(site, link, certificate.key_hash, options, processes).items():
+                    opened = sum(began <= 1000 * when <= ended for when in link.connected)
+                    for found, value in ((times, ended - began), (connections, opened)):
+                        found.setdefault(step, {side: [] for side in programs})[name].append(value)
     page: Page = {
         "what": options.what,
         "date": datetime.date.today().isoformat(),
@@ -124,7 +129,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
         "machine": described,
         "versions": {name: fingerprint(program) for name, program in programs.items()},
         "times": times,
+        "connections": connections,
     }
-    say("\n".join(comparison(times)))
+    say("\n".join(comparison(times, connections)))
     say(f"written: {report.write(page, options.out)}")
     return report.exit_status(missed(times), options.require)

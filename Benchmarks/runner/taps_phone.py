@@ -1,5 +1,5 @@
 """One member's visit on a phone, for script/bench taps. It needs a Python with Playwright, so it is a process of its own.
-It reads a `Visit` from a JSON file, and prints the milliseconds of each step as JSON."""
+It reads a `Visit` from a JSON file, and prints the span of each step as JSON."""
 
 import json
 import sys
@@ -15,6 +15,7 @@ from taps_steps import ANSWER, ANSWER_ON_ITS_PAGE, FIRST_VISIT, GROUP, LIKE, MES
 
 CHROMIUM = "/usr/bin/chromium-headless-shell"
 PATIENCE_MILLISECONDS = 60_000
+Span = tuple[float, float]  # milliseconds since 1970
 
 
 class Phone:
@@ -29,7 +30,7 @@ class Phone:
         yield
         self.devtools.send("Emulation.setCPUThrottlingRate", {"rate": 1})
 
-    def times(self) -> tuple[float, float]:
+    def times(self) -> Span:
         """When the step began, and when its result was drawn."""
         self.page.wait_for_function("() => sessionStorage.shown", polling=100)
         touched, shown = map(float, self.page.evaluate("[sessionStorage.touched, sessionStorage.shown]"))
@@ -38,19 +39,18 @@ class Phone:
     def open(self, path: str) -> None:
         self.page.goto(self.visit.site + path)
 
-    def arrive(self) -> float:
+    def arrive(self) -> Span:
         self.page.goto("about:blank")
         with self.slowed():
             self.open("/home#visit")
-            began, shown = self.times()
-        return shown - began
+            return self.times()
 
     def read(self, selector: str) -> None:
         """The finger's target comes into view first, because scrolling may cause requests."""
         self.page.locator(selector).scroll_into_view_if_needed()
         self.page.wait_for_timeout(1000 * self.visit.reading_seconds)
 
-    def tap(self, selector: str, awaited: str, text: str = "") -> tuple[float, float]:
+    def tap(self, selector: str, awaited: str, text: str = "") -> Span:
         if self.page.locator(awaited, has_text=text).count():
             raise SystemExit(f"the page has {awaited} before the tap")
         self.page.evaluate("(one) => { delete sessionStorage.shown; sessionStorage.awaited = one; }", json.dumps([awaited, text]))
@@ -58,14 +58,14 @@ class Phone:
             self.page.locator(selector).tap()
             return self.times()
 
-    def follow(self, link: str, awaited: str, *, after_reading: bool = True) -> float:
+    def follow(self, link: str, awaited: str, *, after_reading: bool = True) -> Span:
         if after_reading:
             self.read(link)
-        touched, shown = self.tap(link, awaited)
+        span = self.tap(link, awaited)
         self.page.wait_for_load_state()
-        return shown - touched
+        return span
 
-    def store(self, button: str, action: str, awaited: str, text: str = "") -> float:
+    def store(self, button: str, action: str, awaited: str, text: str = "") -> Span:
         """A page may show a choice before a server has it. So the time also runs until the response to the form has arrived."""
         self.read(button)
         with self.page.expect_response(lambda one: one.request.method == "POST" and urlsplit(one.url).path.endswith(action)) as sent:
@@ -74,12 +74,12 @@ class Phone:
         if sent.value.status >= 400 or timing["responseStart"] < 0:
             raise SystemExit(f"POST {action} got {sent.value.status}, with the times {timing}")
         self.page.wait_for_load_state()
-        return float(max(shown, timing["startTime"] + timing["responseStart"]) - touched)
+        return touched, max(shown, timing["startTime"] + timing["responseStart"])
 
-    def answer(self, event: str) -> float:
+    def answer(self, event: str) -> Span:
         return self.store(f"#answer-{event}-0", f"/{event}/vote", f"#post-{event} .event", f"{self.visit.coming + 1} coming")
 
-    def steps(self) -> Iterator[tuple[str, float]]:
+    def steps(self) -> Iterator[tuple[str, Span]]:
         visit, groups = self.visit, 'nav .bar a[href="/groups"]'
         yield FIRST_VISIT, self.arrive()
         self.page.wait_for_function("() => navigator.serviceWorker.ready.then(() => true)")

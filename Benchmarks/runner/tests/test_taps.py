@@ -41,7 +41,8 @@ class TapsTest(unittest.TestCase):
     def test_judges_the_median_of_the_pairs(self):
         times = {TAP: {"before": [100, 200, 100], "after": [60, 120, 900]}, ANSWER: {"before": [100], "after": [46]}}
         self.assertEqual(taps.missed(times), [f"{ANSWER}: 0.46 of before, at most 0.45 is required"])
-        self.assertIn(f"| {TAP} | 100 (100–200) | 120 (60–900) | 0.60 |", taps.comparison(times))
+        connections = {step: {"before": [1], "after": [0]} for step in times}
+        self.assertIn(f"| {TAP} | 100 (100–200) | 120 (60–900) | 0.60 | 1 → 0 |", taps.comparison(times, connections))
 
     def test_one_program_misses_nothing(self):
         self.assertEqual(taps.missed({TAP: {"after": [900]}, ANSWER: {"after": [900]}}), [])
