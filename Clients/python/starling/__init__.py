@@ -18,7 +18,6 @@ from .functions import CurrentJob
 from .job_state import Counts, JobState
 from .operations import Done, Event, Found, Page
 from .plain import Client, Counter, Held, Limiter, Lock, Queue, Space, connect
-from .plain_queue import TakenJob
 from .queue import Failed, Schedule
 from .templates import ANY, Pattern, between, prefix, regex
 from .values import Symbol
@@ -49,7 +48,6 @@ __all__ = [
     "Space",
     "StarlingError",
     "Symbol",
-    "TakenJob",
     "TimeLimitExceeded",
     "aio",
     "between",

@@ -8,6 +8,5 @@ from .limiter import Limiter
 from .lock import Lock
 from .queue import Queue
 from .space import Space
-from .taken_job import TakenJob
 
-__all__ = ["Client", "Counter", "CurrentJob", "Held", "Limiter", "Lock", "Queue", "Space", "TakenJob", "connect"]
+__all__ = ["Client", "Counter", "CurrentJob", "Held", "Limiter", "Lock", "Queue", "Space", "connect"]

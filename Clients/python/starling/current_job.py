@@ -14,11 +14,9 @@ from .steps import Step
 class CurrentJob:
     """The job that is being worked on. A job's function receives it if it has a second parameter."""
 
-    def __init__(self, held: HeldJob, keep: float | None) -> None:
-        """`keep` is the worker's default for the lease of results."""
-        self._held, self._keep, self.id = held, keep, held.id
-        # The number of this attempt, starting at 1.
-        self.attempt = held.attempt
+    def __init__(self, held: HeldJob, attempt: int, keep: float | None = None) -> None:
+        """`attempt` is 1 for the first attempt. `keep` is the worker's default for the lease of results."""
+        self._held, self._keep, self.id, self.attempt = held, keep, held.id, attempt
         self._outage = outage.current.get()
         # The headers that the job was added with, such as the id of a trace.
         self.headers = held.headers
@@ -28,6 +26,11 @@ class CurrentJob:
         self._result: str | None = None
         # Whether the worker has gone on. Its session may then hold another job.
         self._is_over = False
+
+    @classmethod
+    async def of(cls, held: HeldJob, keep: float | None = None) -> "CurrentJob":
+        """Creates the object for the job's present attempt."""
+        return cls(held, held.attempt, keep)
 
     @property
     def is_lost(self) -> bool:

@@ -51,16 +51,20 @@ class Held(Generic[Fields]):
         if self.process == os.getpid():
             await self.end(self.session.release)
 
-    async def finish(self, *steps: Step) -> None:
+    async def finish(self, *steps: Step, result: str | None = None) -> None:
         """Atomically removes the tuple and runs the steps, as in `finish(write("results", "cat.png", 42))`.
 
         Raises `session-expired` if the tuple has already returned to its space. If a step fails (`statement-failed`) or is refused, nothing
         is written, and the tuple returns as the newest in its space. After `busy` it is still held: repeat this, or release it.
+
+        Only a queue's job can have a `result`. The default is the empty one.
         """
+        refuse_result(result)
         await self.end(lambda: self._finish([transaction(*steps)]))
 
-    async def finish_unless_done(self, *steps: Step) -> bool:
+    async def finish_unless_done(self, *steps: Step, result: str | None = None) -> bool:
         """Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and returns False."""
+        refuse_result(result)
         return await self.end(lambda: self._finish([transaction(*steps)], may_fail=True)) is not None
 
     async def _finish(self, alternatives: list[Alternative], may_fail: bool = False) -> Done | None:
@@ -134,6 +138,11 @@ class Held(Generic[Fields]):
     async def __aexit__(self, kind: object, *_: object) -> None:
         # The block may have caught the refusal. An acknowledgement would drop the tuple without its results.
         await (self.release() if kind or self.refusal else self.acknowledge())
+
+
+def refuse_result(result: str | None) -> None:
+    if result is not None:
+        raise TypeError("only a queue's job has a result: write a tuple's result in a step")
 
 
 class Taking(Generic[Fields]):

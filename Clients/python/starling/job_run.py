@@ -44,7 +44,7 @@ class JobRun:
             log.warning("job %d of queue %r has returned, because this worker was silent for too long", held.id, held.seat.queue)
 
     async def attempt(self) -> None:
-        job = CurrentJob(self.held, self.crew.rules.keep) if self.crew.function.wants_job else None
+        job = await CurrentJob.of(self.held, self.crew.rules.keep) if self.crew.function.wants_job else None
         # The function's own requests keep their timeouts.
         with outage.during(None):
             running = asyncio.create_task(self.crew.function(self.held.what, job))

@@ -5,7 +5,7 @@ import time
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from . import queue, taken_job
+from . import queue
 from .attempts import JobFailure
 from .crew import Function, Rules, serve
 from .functions import Threaded, in_thread
@@ -13,26 +13,8 @@ from .interruptions import noticing_ctrl_c
 from .jobs import Backoff
 from .plain_space import Held
 from .portal import Plain, plain
-from .steps import Step
 from .terminate import termination
 from .workers import REFUSING
-
-
-class TakenJob(Held[Any]):
-    """A job that `Queue.take` has returned. It is falsy if no job has arrived."""
-
-    @property
-    def _job(self) -> taken_job.TakenJob:
-        assert isinstance(self._inner, taken_job.TakenJob)
-        return self._inner
-
-    def finish(self, *steps: Step, result: str | None = None) -> None:
-        """Atomically stores the result, runs the steps and ends the job. See `aio.TakenJob.finish`."""
-        self._end(lambda: self._job.finish(*steps, result=result))
-
-    def finish_unless_done(self, *steps: Step, result: str | None = None) -> bool:
-        """Like `finish`, for steps that fail if the work was already done. In that case it still ends the job, and returns False."""
-        return self._end(lambda: self._job.finish_unless_done(*steps, result=result))
 
 
 class Queue(Plain[queue.Queue]):
@@ -57,12 +39,12 @@ class Queue(Plain[queue.Queue]):
     cancel = plain(queue.Queue.cancel)
     clear = plain(queue.Queue.clear)
 
-    def take(self, timeout: float | None = None) -> TakenJob:
+    def take(self, timeout: float | None = None) -> Held[Any]:
         """Takes the next job, which stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
 
         The result is falsy if no job arrives within the timeout.
         """
-        return TakenJob(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
+        return Held(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
 
     def finish(self, job: Held[Any], result: str | None = None) -> bool:
         """Atomically stores the result and ends the job. Returns False if the job has passed to another worker, or has a result."""
@@ -119,12 +101,11 @@ def prepared(jobs: Queue, function: Callable[..., str | None], rules: Rules, pro
     """Yields the call that does the work. A worker of several queues prepares all first, so that it forks before its threads are busy."""
 
     def work(runner: Function, meanwhile: Callable[[Any], None] | None = None) -> int:
-        workers = jobs._inner._workers
         with termination.listening(), noticing_ctrl_c():
-            if workers.is_refusing:
+            if jobs._inner._workers.is_refusing:
                 time.sleep(REFUSING)
                 return 0
-            done: int = jobs._portal.run(lambda: workers.run(jobs._inner.name, runner, rules), meanwhile=meanwhile)
+            done: int = jobs._portal.run(lambda: jobs._inner.do_work(runner, rules), meanwhile=meanwhile)
             return done
 
     def work_in_threads() -> int:

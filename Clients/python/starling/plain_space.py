@@ -51,13 +51,13 @@ class Held(Generic[Fields]):
         """Puts the tuple back in its place in the space."""
         self._end(self._inner.release)
 
-    def finish(self, *steps: dict[str, Any]) -> None:
+    def finish(self, *steps: dict[str, Any], result: str | None = None) -> None:
         """Atomically removes the tuple and runs the steps. See `aio.Held.finish`."""
-        self._end(lambda: self._inner.finish(*steps))
+        self._end(lambda: self._inner.finish(*steps, result=result))
 
-    def finish_unless_done(self, *steps: dict[str, Any]) -> bool:
+    def finish_unless_done(self, *steps: dict[str, Any], result: str | None = None) -> bool:
         """Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and returns False."""
-        return self._end(lambda: self._inner.finish_unless_done(*steps))
+        return self._end(lambda: self._inner.finish_unless_done(*steps, result=result))
 
     def _end(self, ending: Work[Result]) -> Result:
         # Release the tuple if the call is interrupted before it starts.

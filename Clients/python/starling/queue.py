@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 
 from .attempts import JobFailure
 from .bulk import pieces
-from .crew import Rules
+from .crew import Function, Rules
 from .errors import NoMatch, StarlingError
 from .functions import Asynchronous, awaited
 from .held import Held
@@ -206,14 +206,14 @@ class Queue:
             if (after := page.next) is None:
                 return found
 
-    async def take(self, timeout: float | None = None) -> TakenJob | None:
+    async def take(self, timeout: float | None = None) -> Held[Any] | None:
         """Takes the next job, as ("job", what, …). Returns None if no job arrives within the timeout.
 
         The job stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
         """
         return await TakenJob.take(self._sessions, self.name, timeout)
 
-    async def next(self, timeout: float | None) -> TakenJob | None:
+    async def next(self, timeout: float | None) -> Held[Any] | None:
         """An alias of `take`, for programs written for earlier releases."""
         return await self.take(timeout)
 
@@ -273,7 +273,11 @@ class Queue:
         with termination.listening(), noticing_ctrl_c():
             if self._workers.is_refusing:
                 return await asyncio.sleep(REFUSING, 0)
-            return await self._workers.run(self.name, Asynchronous(function), rules)
+            return await self.do_work(Asynchronous(function), rules)
+
+    async def do_work(self, function: Function, rules: Rules) -> int:
+        """Implements `work`, for both clients."""
+        return await self._workers.run(self.name, function, rules)
 
     def stop(self) -> None:
         """Makes this client's `work` calls for this queue return after their running jobs. Any thread or signal handler may call it."""

@@ -35,6 +35,14 @@ class Results:
             self.assertEqual(self.queue.wait(id, SOON), result + "!")
         self.assertEqual(self.ledger.count("paid"), 3)
 
+    def test_only_a_job_has_a_result(self):
+        self.ledger.write("open")
+        held = self.ledger.take("open")
+        with self.assertRaisesRegex(TypeError, "only a queue's job"):
+            held.finish(self.pay, result="lost")
+        held.finish(self.pay)
+        self.assertEqual((self.ledger.count("open"), self.ledger.count("paid")), (0, 1))
+
     def test_a_step_that_writes_the_result_gets_no_second_one(self):
         id = self.queue.add("job")
         self.queue.take(SOON).finish(steps.write(f"{self.name} results", str(id), "own"))
