@@ -112,7 +112,7 @@ private struct Run {
             times.add(Self.processorTime - start)
         }
         report.add("\(name);charged", Double(driver.applied.work))
-        report.add("\(name);measured", times.summary.p50)
+        report.add("\(name);measured", times.median)
     }
 
     private static var processorTime: Duration {
