@@ -78,16 +78,16 @@ enum Plays {
 
     static func publishSubscribe(_ store: any TupleStore, _ run: String) async throws {
         let feed = NewsFeed(run, in: store)
-        var position = try await feed.now()
+        var last: TupleID?
         for number in 1...5 { try await feed.publish("news \(number)", on: "weather") }
-        try await feed.news(on: "weather", after: position) { text, seen in
-            print("at \(seen): \(text)")
-            position = seen
+        try await feed.news(on: "weather", after: nil) { text, id in
+            print("\(id): \(text)")
+            last = id
             return text != "news 3"
         }
-        print("the subscriber goes away at \(position), and comes back")
-        try await feed.news(on: "weather", after: position) { text, seen in
-            print("at \(seen): \(text)")
+        print("the subscriber goes away, and comes back")
+        try await feed.news(on: "weather", after: last) { text, id in
+            print("\(id): \(text)")
             return text != "news 5"
         }
     }

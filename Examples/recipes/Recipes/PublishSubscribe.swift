@@ -1,7 +1,7 @@
 import StarlingClient
 import TupleSpace
 
-/// Messages that every subscriber gets exactly once and in the same order, even if servers or the subscriber fail:
+/// Messages that every subscriber gets in the same order, even if servers fail, or the subscriber is away for less than their lease:
 /// docs/programming/recipes.md.
 ///
 ///     (topic, text)            with a lease, so that the space does not grow
@@ -11,21 +11,22 @@ public struct NewsFeed: Sendable {
     public init(_ name: String, in store: any TupleStore) { space = store.space(name) }
 
     public func publish(_ text: String, on topic: String) async throws {
-        try await space.write(topic, text, lease: .seconds(60))
+        try await space.write(topic, text, lease: .seconds(86_400))
     }
 
-    /// The position for a subscriber that starts now.
-    public func now() async throws -> Position { try await space.readAll(.any(String.self), .any(String.self), limit: 1).position }
-
-    /// Delivers the messages on a topic after a position, in order. Save the position of each message that you have
-    /// processed, and continue from there after a restart.
-    ///
-    /// Ends by throwing `position-gone` for one that has been away for too long.
+    /// Delivers the messages on a topic in order. Save the id of each message that you have processed, and pass it as `last` after a restart.
+    /// An event's position would not do: all spaces share one short history, so that of a quiet topic is soon gone.
     public func news(
-        on topic: String, after position: Position, _ visit: (String, Position) async throws -> Bool
+        on topic: String, after last: TupleID?, _ visit: (String, TupleID) async throws -> Bool
     ) async throws {
-        for try await event in space.events(matching: topic, .any(String.self), from: position) where event.kind == .write {
-            guard try await visit(event.fields.1, event.position) else { return }
+        var page = try await space.readAll(topic, .any(String.self), after: last)
+        while true {
+            for message in page { guard try await visit(message.fields.1, message.id) else { return } }
+            guard let next = page.next else { break }
+            page = try await space.readAll(topic, .any(String.self), after: next)
+        }
+        for try await event in space.events(matching: topic, .any(String.self), from: page.position) where event.kind == .write {
+            guard try await visit(event.fields.1, event.id) else { return }
         }
     }
 }

@@ -263,19 +263,18 @@ struct RecipesTests {
     func publishSubscribe(place: Place) async throws {
         try await play(at: place, troubleAt: 60) { store, trouble in
             let feed = NewsFeed("n", in: store)
-            let start = try await feed.now()
             async let publishing: Void = {
                 for number in 0..<100 {
                     try await feed.publish("\(number)", on: "t")
                     try await feed.publish("x", on: "other")
                 }
             }()
-            var (position, seen) = (start, [String]())
+            var (last, seen): (TupleID?, [String]) = (nil, [])
             while seen.count < 100 {
                 var left = 7
-                try await feed.news(on: "t", after: position) { text, at in
+                try await feed.news(on: "t", after: last) { text, id in
                     seen.append(text)
-                    position = at
+                    last = id
                     try await trouble.advance()
                     left -= 1
                     return left > 0 && seen.count < 100
