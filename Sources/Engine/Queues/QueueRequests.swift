@@ -18,7 +18,19 @@ extension QueueSpaces {
     {
         var request = JobRequest(verb, queue: name, arguments, steps: steps)
         request.calendar = CronSchedule.self
+        if verb == .finish, let steps, arguments["result"] ?? .null == .null, !steps.contains(where: writesResult) {
+            // Apply stores no result for steps without one, and must treat old logs as before. But every finished job needs one.
+            request.arguments["result"] = .string("")
+        }
         return request
+    }
+
+    /// Some programs store a job's result by a step of their own.
+    private func writesResult(_ step: Transaction.Step) -> Bool {
+        switch step {
+        case .write(let space, _, _), .writeHidden(let space, _, _, _): space.utf8.elementsEqual(results.utf8)
+        case .take, .takeIfAny, .read, .absent, .replace: false
+        }
     }
 }
 

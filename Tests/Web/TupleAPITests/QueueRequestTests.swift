@@ -37,6 +37,28 @@ struct QueueRequestTests {
         }
     }
 
+    @Test(
+        "gives a job that ends with steps the empty result, unless a step writes its result",
+        arguments: [
+            (#""steps":[]"#, ""), (#""steps":[],"result":null"#, ""), (#""steps":[],"result":"r""#, "r"),
+            (
+                #""steps":[{"write":{"space":"q results","tuple":["ID","own"]}}]"#, "own"
+            ),
+        ])
+    func resultWithSteps(arguments: String, result: String) async throws {
+        try await withServer(store: store) { client in
+            let added = try await client.json("/v1/queues/q/add", #"{"job":"a","then":["next"]}"#)
+            let id = String(try #require(added.body.firstMatch(of: /"id":"([0-9]+)"/)).1)
+            let taken = try await SessionClient(client).post(1, "/v1/queues/q/take", #"{"worker":"w"}"#)
+            let ticket = try #require(taken.body.firstMatch(of: /"ticket":"[0-9]+"/)).output
+            _ = try await client.json("/v1/queues/q/finish", "{\(ticket),\(arguments.replacing("ID", with: id))}")
+            let results = try await store.readAll(Template([.any, .any]), from: "q results", page: Page(limit: 10))
+            #expect(results.tuples.map(\.tuple) == [Tuple([.string(id), .string(result)])])
+            let next = try await client.json("/v1/queues/next/counts", "").body
+            #expect(next.contains(#""waiting":1"#) == (result != "own"), "\(next)")
+        }
+    }
+
     @Test("holds the tuple that a guard finds, and releases it with a delay")
     func holds() async throws {
         _ = try await store.write(Tuple([.string("job")]), to: "s", key: nil)
