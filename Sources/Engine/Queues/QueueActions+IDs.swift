@@ -34,10 +34,14 @@ extension QueueActions {
         guard !jobs.isEmpty, try await chainLink(.any, step: .any) != nil else { return jobs }
         var jobs = jobs
         for number in jobs.indices {
-            let step = Value.job(jobs[number][keyPath: id])
-            if let chain = try await chainLink(.any, step: .literal(step)) { jobs[number][keyPath: id] = chain }
+            if let chain = try await chainID(ofStep: jobs[number][keyPath: id]) { jobs[number][keyPath: id] = chain }
         }
         return jobs
+    }
+
+    /// The id that `add` has returned, if this is the id of a chain's later step.
+    package func chainID(ofStep id: TupleID) async throws(Failure) -> TupleID? {
+        try await chainLink(.any, step: .literal(.job(id)))
     }
 
     /// The chain's id in a matching link. Like the cluster, this follows no link that the caller may not read.

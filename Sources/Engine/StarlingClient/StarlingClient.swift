@@ -17,6 +17,7 @@ import ZeroMQ
 public final class StarlingClient: TupleStore, Sendable {
     let inbox: Inbox
     let settings: ClientSettings
+    let workers = ClientWorkers()
     private let store: RemoteStore
 
     /// Connects in the background. If the cluster cannot be reached, the first operation fails.
@@ -55,8 +56,17 @@ public final class StarlingClient: TupleStore, Sendable {
 
     deinit { _ = inbox.put(.close(nil)) }
 
-    /// Ends the sessions and the thread. Held tuples return at once, and unanswered operations fail.
+    /// Stops the client's workers as ``QueueWorker/stop()`` does, and waits for them. Then ends the sessions and the thread: held tuples return at
+    /// once, and unanswered operations fail.
+    ///
+    /// A job's own function cannot wait for its worker. There the call returns at once, and the client closes after the job.
     public func close() async {
+        workers.stop()
+        guard !workers.containsCurrentTask else {
+            Task.detached { await self.close() }
+            return
+        }
+        await workers.untilEnded()
         await withCheckedContinuation { continuation in
             if !inbox.put(.close(continuation)) { continuation.resume() }
         }

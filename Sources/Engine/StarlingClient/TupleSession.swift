@@ -5,7 +5,7 @@ import TupleSpace
 public final class TupleSession: TupleStore, Sendable {
     public let id: SessionID
     /// Keeps the client, and so the connection, alive.
-    private let client: StarlingClient
+    let client: StarlingClient
     private let store: RemoteStore
 
     init(id: SessionID, client: StarlingClient, store: RemoteStore) {

@@ -69,7 +69,9 @@ struct WorkerTests {
         #expect(try await second.actions.waiting(limit: 1).map(\.id) == [id])
         try await second.work(timeout: .none) { _ in throw RetryLater(after: .seconds(3_600)) }
         #expect(try await jobs.actions.hurry(id))
-        try await second.work(timeout: .none, log: { _ in }) { _ in throw PermanentError("no") }
+        let hook: QueueWorker.FailureHook = { notes.add("failed: \($0.id)") }
+        try await second.work(timeout: .none, onFailure: hook, log: { _ in }) { _ in throw PermanentError("no") }
+        #expect(notes.count("failed: \(id)") == 1)
         await #expect(throws: JobFailed.self) { try await waiting.value }
         #expect(try await second.actions.failed().map(\.id) == [id])
         #expect(try await jobs.actions.retry(id) == id)

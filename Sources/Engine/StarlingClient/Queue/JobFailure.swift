@@ -19,6 +19,8 @@ public struct RetryLater: Error {
 /// A failed attempt, as the hook `onFailure` of a worker gets it.
 public struct JobFailure: Sendable {
     public let queue: String
+    /// The id that `add` has returned, and under which the list of failed jobs has the job. A later step of a chain has another one in `job`.
+    public let id: TupleID
     public let job: QueueJob
     /// The number of the attempt, from 1.
     public let attempt: Int

@@ -13,7 +13,7 @@ extension Queue {
     ///   - limit: the time limit for an attempt. The function's task is cancelled after that.
     ///   - keep: how long results are kept; nil means a week. The job's own options have a higher precedence.
     ///   - backoff: the pauses before the first, second and later retries, for jobs that have none of their own. The last one repeats.
-    ///   - grace: how long jobs may go on after SIGTERM or `stop`. Their tasks are then cancelled, and they return to the queue without using an
+    ///   - grace: how long jobs may go on after SIGTERM, `stop` or `close`. Their tasks are then cancelled, and they return to the queue without using an
     ///     attempt. Nil means until they are done.
     ///   - onFailure: is called after each failed attempt, for example to tell an error tracker.
     ///   - log: gets a message for each failed attempt, and for other trouble, such as a cluster that does not answer. Nil writes the messages

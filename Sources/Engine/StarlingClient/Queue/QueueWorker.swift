@@ -49,7 +49,7 @@ public final class QueueWorker: Sendable {
     }
 
     /// Stops taking jobs. `run` returns when the current jobs are done, or have returned to the queue after the `grace`.
-    /// If the process dies meanwhile, these jobs lose no attempt.
+    /// If the process dies meanwhile, these jobs lose no attempt. SIGTERM and ``StarlingClient/close()`` call this, too.
     public func stop() {
         stopTaking()
         if state.beginGrace() { queue.reportStop(of: name) }
@@ -63,11 +63,21 @@ public final class QueueWorker: Sendable {
     /// Does jobs. The first SIGTERM acts like `stop`, unless the program handles that signal itself. The program then has 10 seconds to end.
     /// - Returns: the number of results.
     /// - Throws: the error of a function, if neither the worker nor the job has `attempts`. The other functions finish their current jobs first.
+    ///   A `Failure` if the client was closed before.
     @discardableResult
     public func run() async throws -> Int {
         try JobOptions(attempts: rules.attempts, limit: rules.limit, keep: rules.keep, backoff: rules.backoff)
             .validate(for: queue.spaces)
         if let grace = rules.grace, grace < .zero { throw Failure(.malformed, "grace must be 0 or more, not \(grace)") }
+        if let workers = queue.store.clientWorkers {
+            try await workers.run(self) { await work() }
+        } else {
+            await work()
+        }
+        return try state.outcome()
+    }
+
+    private func work() async {
         let number = TerminationSignal.add { self.stop() }
         defer { TerminationSignal.remove(number) }
         let reporting = Task { await queue.keepReporting(worker: name) }
@@ -82,6 +92,5 @@ public final class QueueWorker: Sendable {
         }
         reporting.cancel()
         _ = await reporting.result(within: Self.timeToEnd)
-        return try state.outcome()
     }
 }

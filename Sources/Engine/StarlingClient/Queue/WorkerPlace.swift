@@ -162,8 +162,10 @@ struct WorkerPlace {
     }
 
     private func report(_ error: any Error, of job: QueueJob, _ reply: JobFields) async {
+        // Only the hook needs the chain's id. Without it, the step's own id leads to the job, too.
+        let chain = rules.onFailure == nil ? nil : try? await worker.queue.actions.chainID(ofStep: job.id)
         let failure = JobFailure(
-            queue: worker.queue.name, job: job, attempt: reply.int("attempt") ?? job.attemptNumber,
+            queue: worker.queue.name, id: chain ?? job.id, job: job, attempt: reply.int("attempt") ?? job.attemptNumber,
             error: reply.flag("cancelled") ? JobCancelled() : error, retryIn: reply.duration("retry_in"))
         failure.log(to: rules.logger)
         await rules.onFailure?(failure)

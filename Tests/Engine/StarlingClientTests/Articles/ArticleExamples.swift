@@ -38,7 +38,7 @@ struct ArticleExamples {
         let photos = client.queue("photos")
         let id = try await photos.add("cat.png", priority: .high, attempts: 5)
         try await photos.work(timeout: .seconds(1), concurrency: 4) { job in "\(job.text) is small now" }
-        print(try await photos.result(of: id) ?? "not yet")
+        print(try await photos.wait(for: id) ?? "not yet")
         // end
         #expect(try await photos.result(of: id) == "cat.png is small now")
     }
