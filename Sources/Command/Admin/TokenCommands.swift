@@ -23,6 +23,8 @@ struct TokenCreateCommand: AsyncParsableCommand {
               curl -H "Authorization: Bearer $(cat alice.token)" …
 
               starling admin token create --user root --role admin     may do everything
+
+            After `starling admin policy close`, each token also gets the role `program`.
             """)
 
     @Option(help: ArgumentHelp("The token's user.", valueName: "name"))
@@ -42,8 +44,10 @@ struct TokenCreateCommand: AsyncParsableCommand {
         let given = TokenRecord(digest: digest, user: user, roles: role)
         if let problem = given.problem() { throw CLIError(.wrongUsage, problem) }
         let record = try await connection.withClient(as: .admin) { client in
-            var record = given
-            record.user = await PostStore(store: client).accountName(AccountName(user))?.text ?? user
+            let name = await PostStore(store: client).accountName(AccountName(user))?.text ?? user
+            // Without the right to read the policy, the refusal to create the token says more.
+            let needsRole = ProgramAccess.isClosed(by: try? await client.policy(of: nil).policy)
+            let record = TokenRecord(digest: digest, user: name, roles: role + (needsRole ? [ProgramAccess.role] : []))
             _ = try await client.setToken(record)
             return record
         }

@@ -55,6 +55,7 @@ package final class Microblog: Sendable {
     package var auditLog: AuditLog { AuditLog(database: database) }
     package var secrets: SecretService { SecretService(database: database, federationKeys: federationKeys) }
     package var access: AccessService { AccessService(database: database) }
+    package var programAccess: ProgramAccess { ProgramAccess(database: database) }
     package var announcements: AnnouncementService { AnnouncementService(database: database) }
     package var autoDeletion: AutoDeletionService { AutoDeletionService(database: database) }
     package var groups: GroupService { GroupService(database: database) }

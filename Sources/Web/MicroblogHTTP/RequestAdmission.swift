@@ -34,6 +34,7 @@ package final class RequestAdmission: Sendable {
         if !context.options.isForPrograms, let user = try await sessions.user(context) {
             caller.identity = BlogCaller.user(user)
         } else if !VisitorRoutes.contains(context.request.method, context.pattern) {
+            if case .programToken? = caller.identity as? BlogCaller { throw APIError.programToken }
             throw Self.refusal(ofVisitor: context)
         }
         return caller
@@ -197,7 +198,8 @@ package final class RequestAdmission: Sendable {
                 limits.forgive(.any, of: network)
                 return Caller(name: user.name.text, allowance: try count(user), identity: BlogCaller.user(user))
             }
-            caller.identity = BlogCaller.unknownToken
+            let isProgram = await microblog.programAccess.isToken(token)
+            caller.identity = isProgram ? BlogCaller.programToken : BlogCaller.unknownToken
         }
         return caller
     }

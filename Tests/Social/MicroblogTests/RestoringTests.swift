@@ -128,6 +128,22 @@ struct RestoringTests {
         }
     }
 
+    @Test("Programs' spaces that were closed to members after the backup close again")
+    func programAccess() async throws {
+        let closed: [Value] = [.string("spaces of programs"), .string("closed")]
+        try await TestMicroblog.use { test in
+            #expect(try await test.microblog.programAccess.admitsMembers())
+            try await restore(test) { later in
+                later.safeguards.append(closed)
+            } _: { blog in
+                let (state, isOpen) = (
+                    try await blog.restoring.latestState(), try await blog.programAccess.admitsMembers()
+                )
+                #expect(state.safeguards.contains(closed) && !isOpen)
+            }
+        }
+    }
+
     @Test("The site keeps the id of its first cluster, however often it is restored")
     func siteID() async throws {
         try await TestMicroblog.use { test in

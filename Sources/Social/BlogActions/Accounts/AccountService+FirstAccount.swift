@@ -39,6 +39,10 @@ extension AccountService {
         do {
             try await clearAway(before: turn)
             if access == .closed { try await AccessService(database: database).guardPolicies() }
+            // A default policy that an operator has chosen stays as it is.
+            if access != .open, try await admin.policy(of: nil).policy == BlogPolicies.fallback {
+                try await ProgramAccess(database: database).close()
+            }
             var steps: [Transaction.Step] =
                 BlogDatabase.renewSecret() + PreviewChoice.usual.steps + [
                     .absent(space: BlogSpaces.settings, .init(SetupMark.template)),

@@ -6,14 +6,17 @@ import BlogStore
 import Federation
 import TupleSpace
 
-/// Carries the rules for visitors, for sign-up and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
+/// Carries the rules for visitors, for sign-up, for programs' spaces and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
 extension RestoreService {
     private static let blocklistKind = "blocklist"
+    private static let closedToMembers: [Value] = [.string("spaces of programs"), .string("closed")]
 
     func safeguards() async throws -> [[Value]] {
         let signUp = SignUpSetting.layout.fields(choice: .string(try await accounts.signUpRule().rawValue))
         let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
-        let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
+        let programs = try await ProgramAccess(database: database).isClosed() ? Self.closedToMembers : nil
+        let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil, programs]
+            .compactMap { $0 }
         let lists = try await subscriptions()?.all ?? []
         return settings + lists.map { [Value.string(Self.blocklistKind), .string($0.address)] }
     }
@@ -32,6 +35,10 @@ extension RestoreService {
     func repeatSafeguards(of later: LatestState, beside now: LatestState, _ writer: RestoreWriter) async throws {
         for fields in later.safeguards where !now.safeguards.contains(fields) {
             guard let kind = fields.first else { continue }
+            guard fields != Self.closedToMembers else {
+                try await writer.write(kind.text ?? "", of: nil) { try await ProgramAccess(database: database).close() }
+                continue
+            }
             guard kind.text == Self.blocklistKind else {
                 let former = Transaction.Step.takeIfAny(
                     space: BlogSpaces.settings, .init(Template([.literal(kind), .any])))

@@ -33,6 +33,7 @@ struct APIRoutes {
         for method in Self.methods(like: method) {
             table.on(method, pattern, by: threads) { [authorizer, sources] context in
                 guard withAnyToken || !context.showsUnknownToken else { throw APIError.invalidToken }
+                guard withAnyToken || !context.showsProgramToken else { throw APIError.programToken }
                 return try await Self.inLanguage(of: context) {
                     let parameters = try await Parameters.read(context, upTo: limit)
                     guard !withAnyToken, method != .get, let token = parameters["access_token"], !token.isEmpty,

@@ -8,7 +8,9 @@ struct Authorizer: APIPart {
 
     /// Applies a token in the body (RFC 6750, 2.2). The request was admitted before that was read, and has counted for its address.
     func signIn(_ context: RequestContext, by token: String) async throws -> RequestContext {
-        guard let user = try await sessions.user(showing: token) else { throw APIError.invalidToken }
+        guard let user = try await sessions.user(showing: token) else {
+            throw await microblog.programAccess.isToken(token) ? APIError.programToken : APIError.invalidToken
+        }
         if user.role != .admin { try limits.count(.account, of: user.name.text) }
         var context = context
         context.caller.identity = BlogCaller.user(user)

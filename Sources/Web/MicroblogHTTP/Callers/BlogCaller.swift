@@ -9,6 +9,8 @@ package enum BlogCaller: CallerIdentity {
     indirect case application(ClientApplication)
     /// A client that sends a token of the Mastodon API that is not valid, or no longer.
     case unknownToken
+    /// A program that sends its token of the tuplespace to the Mastodon API.
+    case programToken
 
     package var userName: String? { if case .user(let user) = self { user.name.text } else { nil } }
 }
@@ -22,4 +24,12 @@ extension RequestContext {
         if case .application(let application)? = blogCaller { application } else { nil }
     }
     package var showsUnknownToken: Bool { if case .unknownToken? = blogCaller { true } else { false } }
+    package var showsProgramToken: Bool { if case .programToken? = blogCaller { true } else { false } }
+}
+
+extension APIError {
+    package static let programToken = APIError.unauthorized(
+        "invalid-token",
+        "This is a program's token, which works only for the tuplespace. This API needs an account's key: "
+            + "sign in, and create one at /account/devices")
 }

@@ -24,7 +24,7 @@ struct SpacePages: PageArea {
         // `/v1` accepts no cookies, so that pages of other sites cannot use it. This route accepts them, because it only reads.
         viewers.onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { context, _, user in
             var tuples = tuples
-            tuples.store = store.acting(as: .user(user.name.text))
+            tuples.store = await tupleStore(of: user, for: context.parameter("space"))
             return try await tuples.events(context, forPage: true) { await self.sessions.isSignedIn(user) }
         }
     }
@@ -66,7 +66,7 @@ struct SpacePages: PageArea {
         view.isAwaited = !view.waiting.isEmpty
         do {
             let template = text.isEmpty ? nil : try TemplateJSON.template(JSONParser.parse(Array(text.utf8)))
-            let own = store.acting(as: .user(user.name.text))
+            let own = await tupleStore(of: user, for: space)
             // Without a template, show tuples with 1 to 8 fields.
             var found: [StoredTuple] = []
             for template in template.map({ [$0] }) ?? (1...8).map({ Template(Array(repeating: .any, count: $0)) }) {
@@ -93,7 +93,8 @@ struct SpacePages: PageArea {
     ) async throws -> Bool {
         let own = try await store.policy(of: space, consistency: .local).policy
         let policy = if let own { own } else { try await store.policy(of: nil, consistency: .local).policy }
-        return policy?.read.clauses.allSatisfy { $0.contains(.signedIn) || $0.contains(.user(user.name.text)) } ?? true
+        let held: [Condition] = [.signedIn, .user(user.name.text), .role(TokenRecord.adminRole)]
+        return policy?.read.clauses.allSatisfy { $0.contains(where: held.contains) } ?? true
     }
 }
 

@@ -1,0 +1,58 @@
+import TestPlan
+import Testing
+
+@testable import starling
+
+@Suite("The spaces of programs on the command line")
+struct ProgramAccessCommandTests {
+    @Test("one command keeps members out, and old and new tokens of programs go on")
+    func closing() async throws {
+        try await withCluster(servers: 1) { cluster in
+            let password = "a horse on the battery"
+            func key(_ name: String, _ options: String...) async throws -> String {
+                _ = try await cluster.run(["admin", "user", "create", name] + options, input: password)
+                let reply = try await Program.run(
+                    at: "/usr/bin/curl",
+                    [
+                        "-s", "--max-time", "60", "-d", "name=\(name)", "--data-urlencode", "password=\(password)",
+                        "http://\(cluster.httpAddress("a"))/api/starling/keys",
+                    ],
+                    in: cluster.directory
+                ).output
+                return String(try #require(reply.firstMatch(of: #/"token":"([^"]+)"/#)?.1, "\(reply)"))
+            }
+            func token(_ user: String) async throws -> String {
+                String(try await cluster.run(["admin", "token", "create", "--user", user]).output.dropLast())
+            }
+            func codes(_ token: String) async throws -> [Int32] {
+                let environment = ["STARLING_TOKEN": token]
+                return [
+                    try await cluster.run(["queue", "add", "mails", "receipt"], environment: environment).code,
+                    try await cluster.run(["tuple", "write", "locks", "[1]"], environment: environment).code,
+                    try await cluster.run(["tuple", "take", "locks", "[1]"], environment: environment).code,
+                ]
+            }
+            let early = try await cluster.run(["admin", "policy", "close"])
+            #expect(early.code != 0 && early.errors.contains("there are no accounts yet"), "\(early)")
+
+            let (admin, member) = (try await key("ada", "--role", "admin"), try await key("bob"))
+            let (program, ofMember) = (try await token("shop-worker"), try await token("bob"))
+            #expect(try await codes(member) == [0, 0, 0])
+            #expect(try await !cluster.run(["admin", "token", "list"]).output.contains("program"))
+
+            for _ in 0..<2 {
+                let closed = try await cluster.run(["admin", "policy", "close"])
+                #expect(closed.output.hasSuffix("programs with a token: bob, shop-worker\n"), "\(closed)")
+            }
+            let moderator = try await key("mo", "--role", "moderator")
+            for refused in [member, moderator] { #expect(try await codes(refused) == [4, 4, 4]) }
+            for allowed in [admin, program, ofMember, try await token("new-worker")] {
+                #expect(try await codes(allowed) == [0, 0, 0])
+            }
+            #expect(try await cluster.run(["queue", "show", "mails"]).output.contains("receipt"))
+            let posted = try await cluster.run(
+                ["post", "hello"], environment: ["STARLING_TOKEN": member, "STARLING_USER": "bob"])
+            #expect(posted.code == 0, "\(posted)")
+        }
+    }
+}
