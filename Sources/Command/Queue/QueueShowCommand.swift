@@ -26,17 +26,12 @@ struct QueueShowCommand: AsyncParsableCommand {
     func run() async throws {
         let (jobs, failed, schedules, isPaused) = try await QueueAccess.use(connection) { access in
             let actions = await access.actions(queue.name)
-            // Only admins may read policies. Others get no warning.
-            if (try? await QueueActions(queue.name, of: access.admin).isOpenToMembers()) == true {
-                Terminal.complain("every member of the site can use this queue: see starling queue grant --help")
-            }
             var jobs = try await actions.running(limit: limit)
             jobs += try await actions.waiting(limit: limit)
             jobs += try await actions.delayed(limit: limit)
             return (
                 jobs, Array(try await actions.failed(Page(limit: limit, order: .newest)).reversed()),
-                try await access.client(for: queue.name).queue(queue.name).schedules(),
-                try await actions.overview().isPaused
+                try await actions.schedules(), try await actions.overview().isPaused
             )
         }
         if json {

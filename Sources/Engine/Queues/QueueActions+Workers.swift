@@ -9,7 +9,7 @@ package struct ListedWorker: Equatable, Sendable {
 
 /// Each worker keeps `["worker", name]` in the queue's control space, so that admins also see idle ones. Jobs do not depend on these tuples.
 extension QueueActions {
-    /// The workers, sorted by name. Those of 0.2.0 and earlier do not report.
+    /// The workers, sorted by name. Those of 0.2.0 and earlier do not report, and programs that send the verbs need not.
     package func workers() async throws(Failure) -> [ListedWorker] {
         var jobs: [String: Int] = [:]
         for record in try await store.readAllPages(Template([.type(.int), .any, .any, .any]), from: spaces.running) {

@@ -24,6 +24,8 @@ public struct ListedJob: Equatable, Sendable {
     public var progress = ""
     /// The seconds until workers can take the job, or nil if they can take it now.
     public var secondsLeft: Double?
+    /// The id of the job's tuple, or of the record of its running attempt. It contains the time.
+    package var record: TupleID
 }
 
 /// A job that has failed for good.
@@ -93,12 +95,19 @@ extension QueueActions {
     }
 
     /// The next jobs that workers can take, in the order of their ids.
-    public func waiting(limit: Int) async throws(Failure) -> [ListedJob] {
+    public func waiting(limit: Int) async throws(Failure) -> [ListedJob] { try await waiting(limit: limit, after: nil) }
+
+    /// - Parameter after: the `record` of the previous page's last job.
+    package func waiting(limit: Int, after: TupleID?) async throws(Failure) -> [ListedJob] {
         var found: [StoredTuple] = []
+        // Large jobs can end one reply early. The other's later jobs must then wait for the next page.
+        var end = TupleID(.max)
         for template in [Template([.literal(.string("job")), .type(.string)]), Self.optional] {
-            found += try await store.readAll(template, from: spaces.jobs, page: Page(limit: limit)).tuples
+            let page = try await store.readAll(template, from: spaces.jobs, page: Page(limit: limit, after: after))
+            found += page.tuples
+            end = min(end, page.next ?? end)
         }
-        let jobs = found.sorted { $0.id < $1.id }.prefix(limit).compactMap { ListedJob($0) }
+        let jobs = found.filter { $0.id <= end }.sorted { $0.id < $1.id }.prefix(limit).compactMap { ListedJob($0) }
         return try await withChainIDs(jobs, \.id)
     }
 
@@ -107,26 +116,38 @@ extension QueueActions {
 
     /// The oldest jobs that somebody works on.
     public func running(limit: Int) async throws(Failure) -> [ListedJob] {
-        try await listed(store.heldBySessions(in: spaces.jobs, limit: limit))
+        try await running(limit: limit, skipping: 0)
+    }
+
+    /// Finds only the first `Limits.pageTuples` jobs.
+    package func running(limit: Int, skipping: Int) async throws(Failure) -> [ListedJob] {
+        let held = try await store.heldBySessions(in: spaces.jobs, limit: min(skipping + limit, Limits.pageTuples))
+        return try await listed(Array(held.dropFirst(skipping)))
     }
 
     /// The delayed jobs that are due first.
     public func delayed(limit: Int) async throws(Failure) -> [ListedJob] {
+        try await delayed(limit: limit, skipping: 0)
+    }
+
+    /// Finds only the first `Limits.pageTuples` jobs.
+    package func delayed(limit: Int, skipping: Int) async throws(Failure) -> [ListedJob] {
         // Each schedule has a tick among the delayed tuples.
         let ticks = Int(clamping: try await count(Template(Array(repeating: .any, count: 6)), spaces.control))
-        let next = try await store.nextToAppear(in: spaces.jobs, limit: min(limit + ticks, Limits.pageTuples))
-        return Array(try await listed(next).prefix(limit))
+        let next = try await store.nextToAppear(
+            in: spaces.jobs, limit: min(skipping + limit + ticks, Limits.pageTuples))
+        return try await listed(Array(next.filter(\.isJob).dropFirst(skipping).prefix(limit)))
     }
 
     private func listed(_ tuples: [HiddenTuple]) async throws(Failure) -> [ListedJob] {
-        var said: [Int64: (worker: String, progress: String)] = [:]
+        var said: [Int64: (worker: String, progress: String, record: TupleID)] = [:]
         let template = Template([.type(.int), .type(.string), .type(.string), .type(.string)])
         let isAnyRunning = tuples.contains { $0.reservation == nil }
         for one in isAnyRunning ? try await store.readAllPages(template, from: spaces.running) : [] {
             guard case .int(let id) = one.tuple.fields[0], case .string(let worker) = one.tuple.fields[1],
                 case .string(let progress) = one.tuple.fields[3]
             else { continue }
-            said[id] = (worker, progress)
+            said[id] = (worker, progress, one.id)
         }
         let jobs = tuples.compactMap { hidden -> ListedJob? in
             var job = ListedJob(hidden.stored)
@@ -137,6 +158,7 @@ extension QueueActions {
                 // Workers of earlier releases do not write their names.
                 job?.worker = told?.worker ?? hidden.caller
                 job?.progress = told?.progress ?? ""
+                job?.record = told?.record ?? hidden.stored.id
             }
             return job
         }
@@ -190,14 +212,18 @@ extension QueueActions {
             found += page.tuples
             after = page.more ? page.tuples.last?.stored.id : nil
         } while after != nil
-        return found.filter { if case .job? = QueuedTuple($0.stored.tuple) { true } else { false } }
+        return found.filter(\.isJob)
     }
+}
+
+extension HiddenTuple {
+    fileprivate var isJob: Bool { if case .job? = QueuedTuple(stored.tuple) { true } else { false } }
 }
 
 extension ListedJob {
     fileprivate init?(_ stored: StoredTuple) {
         guard case .job(let text, let options)? = QueuedTuple(stored.tuple) else { return nil }
-        self.init(id: options.firstID ?? stored.id, text: text, priority: options.priority)
+        self.init(id: options.firstID ?? stored.id, text: text, priority: options.priority, record: stored.id)
     }
 }
 

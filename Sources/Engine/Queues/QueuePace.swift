@@ -65,10 +65,8 @@ extension QueueActions {
         return nil
     }
 
-    /// The newest first.
-    package func finished(limit: Int) async throws(Failure) -> [FinishedJob] {
-        let page = try await store.readAll(Self.result, from: spaces.results, page: Page(limit: limit, order: .newest))
-        return page.tuples.compactMap { stored in
+    package func finished(_ page: Page) async throws(Failure) -> [FinishedJob] {
+        try await store.readAll(Self.result, from: spaces.results, page: page).tuples.compactMap { stored in
             guard case .string(let id) = stored.tuple.fields[0], case .string(let result) = stored.tuple.fields[1]
             else { return nil }
             return FinishedJob(id: id, result: result, record: stored.id)

@@ -15,15 +15,4 @@ extension QueueActions {
     package func removeRestriction() async throws(Failure) {
         for space in spaces.all { _ = try await store.setPolicy(nil, of: space) }
     }
-
-    /// Whether there is a default policy, as on a site with accounts, and yet everybody with a token may write or take tuples of the queue.
-    package func isOpenToMembers() async throws(Failure) -> Bool {
-        guard let fallback = try await store.policy(of: nil).policy else { return false }
-        func isOpen(_ rule: Rule) -> Bool { rule.clauses.allSatisfy { $0.contains(.signedIn) } }
-        for space in spaces.all {
-            let policy = try await store.policy(of: space).policy ?? fallback
-            if isOpen(policy.write) || isOpen(policy.read) && isOpen(policy.take) { return true }
-        }
-        return false
-    }
 }

@@ -32,3 +32,10 @@ public struct QueueSchedule: Equatable, Sendable {
             options: JobOptions(priority: priority, map: map.filter { $0.key != "priority" }))
     }
 }
+
+extension QueueActions {
+    package func schedules() async throws(Failure) -> [QueueSchedule] {
+        let template = Template([.literal(.string("schedule")), .any, .any, .any, .any, .any])
+        return try await store.readAllPages(template, from: spaces.control).compactMap { QueueSchedule($0.tuple) }
+    }
+}

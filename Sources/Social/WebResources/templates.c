@@ -298,6 +298,9 @@ static const unsigned char file_preferences_mustache[] = {
 static const unsigned char file_problem_mustache[] = {
 #embed "Templates/problem.mustache"
 };
+static const unsigned char file_queue_mustache[] = {
+#embed "Templates/queue.mustache"
+};
 static const unsigned char file_queues_mustache[] = {
 #embed "Templates/queues.mustache"
 };
@@ -474,6 +477,7 @@ const struct web_resource web_templates[] = {
     {"postlist.mustache", file_postlist_mustache, sizeof file_postlist_mustache},
     {"preferences.mustache", file_preferences_mustache, sizeof file_preferences_mustache},
     {"problem.mustache", file_problem_mustache, sizeof file_problem_mustache},
+    {"queue.mustache", file_queue_mustache, sizeof file_queue_mustache},
     {"queues.mustache", file_queues_mustache, sizeof file_queues_mustache},
     {"readers.mustache", file_readers_mustache, sizeof file_readers_mustache},
     {"recoverycodes.mustache", file_recoverycodes_mustache, sizeof file_recoverycodes_mustache},

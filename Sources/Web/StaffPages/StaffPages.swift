@@ -4,7 +4,7 @@ import WebPages
 /// The pages on which moderators and admins run the site.
 ///
 /// Each route names the role that it needs: the module itself restricts nobody. The state of the servers and the restore
-/// of a new site need no account.
+/// of a new site need no account, nor do the queues of a site without accounts.
 package enum StaffPages {
     package static func routes(_ parts: PageParts) -> Routes {
         Routes(areas: [

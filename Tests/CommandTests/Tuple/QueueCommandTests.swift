@@ -85,7 +85,7 @@ import Testing
             let signedIn = #"{"write":"signed-in","read":"signed-in","take":"signed-in"}"#
             #expect(try await cluster.run(["admin", "policy", "set", "--default", signedIn]).code == 0)
             let open = try await queue("show")
-            #expect(open.output.contains("fox.png") && open.errors.contains("every member"), "\(open)")
+            #expect(open.output.contains("fox.png"), "\(open)")
             #expect(try await queue("clear", "--yes").output == "deleted 2 jobs\n")
         }
     }

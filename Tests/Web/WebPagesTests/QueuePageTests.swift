@@ -19,7 +19,7 @@ struct QueuePageTests {
             let (path, form) = ("/admin/queues/photos", [("token", try await alice.token())])
             #expect(try await alice.get("/admin/queues").body.contains("href=\"\(path)\""))
             let page = try await alice.get(path).body
-            #expect(page.contains("cat.png") && page.contains("no &lt;such&gt; file"), "\(page)")
+            #expect(!page.contains("cat.png") && page.contains("no &lt;such&gt; file"), "\(page)")
             #expect(page.contains("dog.png"))
 
             func press(_ button: String) async throws -> String {
@@ -29,9 +29,10 @@ struct QueuePageTests {
             }
             #expect(try await press("pause").contains("Workers take no jobs until you resume the queue."))
             #expect(try await !press("7/retry").contains("such"))
-            #expect(try await !press("8/delete").contains("dog.png"))
+            let afterFailed = try await press("8/delete")
+            #expect(!afterFailed.contains("dog.png") && afterFailed.contains("cat.png"))
             #expect(try await !press("\(cat)/delete").contains("cat.png"))
-            #expect(try await press("resume").contains("Workers take jobs as they come."))
+            #expect(try await !press("resume").contains("until you resume"))
             let jobs = try await program.readAll(
                 Template([.any, .any, .any, .any]), from: "photos jobs", page: Page(limit: 10))
             #expect(jobs.tuples.map { $0.tuple.fields[1] } == ["fox.png"])
@@ -39,7 +40,7 @@ struct QueuePageTests {
         }
     }
 
-    @Test("warns while every member can use the queue, shows tracebacks, and has its counts in the metrics")
+    @Test("shows a queue that was given to its programs, with tracebacks, and has its counts in the metrics")
     func rights() async throws {
         let store = InMemoryTupleStore()
         try await withServer(store: store) { client in
@@ -53,11 +54,6 @@ struct QueuePageTests {
             for (space, fields) in tuples {
                 _ = try await program.write(Tuple(fields), to: "photos \(space)", key: nil)
             }
-            let warning = "Every member can use this queue."
-            for path in ["/admin/queues", "/admin/queues/photos"] {
-                #expect(try await alice.get(path).body.contains(warning), "\(path)")
-            }
-
             #expect(try await alice.get("/metrics").body.contains("queue=\"photos\",state=\"waiting\"} 1\n"))
 
             let rule = Rule([[.user("photo-worker"), .role(TokenRecord.adminRole)]])
@@ -66,7 +62,7 @@ struct QueuePageTests {
                 _ = try await store.acting(as: .operator).setPolicy(policy, of: "photos \(space)")
             }
             let page = try await alice.get("/admin/queues/photos").body
-            #expect(!page.contains(warning) && page.contains("cat.png") && page.contains("line 3, in &lt;module&gt;"))
+            #expect(page.contains("fox.png") && page.contains("line 3, in &lt;module&gt;"))
             let metrics = try await alice.get("/metrics").body
             for (state, count) in [("waiting", 1), ("delayed", 0), ("running", 0), ("failed", 1)] {
                 #expect(metrics.contains("starling_queue_jobs{queue=\"photos\",state=\"\(state)\"} \(count)\n"))
@@ -96,6 +92,86 @@ struct QueuePageTests {
                 #expect(page.contains("<bdi>\(name)</bdi> <span class=\"quiet\">\(state)<"), "\(page)")
             }
             #expect(page.contains("a small cat"))
+        }
+    }
+
+    @Test("is green only if somebody does the waiting jobs")
+    func status() async throws {
+        let store = InMemoryTupleStore()
+        try await withServer(store: store) { client in
+            func status() async throws -> String {
+                let page = try await client.get("/admin/queues/photos").page
+                let box = try #require(page.root.all("div").first { $0["class"]?.hasPrefix("quorum") == true })
+                return "\(box["class"] ?? ""): \(box.all("h2").first?.text ?? "")"
+            }
+            #expect(try await status() == "quorum degraded: No worker")
+            _ = try await store.perform(JobRequest(.add, queue: "photos", ["job": "cat"]))
+            #expect(try await status() == "quorum lost: No worker")
+            #expect(try await client.get("/admin/queues").page.text.contains("No worker"))
+            // This worker has died, but its report lasts for a minute.
+            _ = try await store.perform(JobRequest(.report, queue: "photos", ["worker": "oak 1"]))
+            #expect(try await status() == "quorum degraded: Waiting")
+            _ = try await store.perform(JobRequest(.clear, queue: "photos"))
+            #expect(try await status() == "quorum : Open")
+        }
+    }
+
+    @Test("has every job of a long list on exactly one page", arguments: ["failed", "waiting", "later", "finished"])
+    func paging(list: String) async throws {
+        let store = InMemoryTupleStore()
+        let names = (1...61).map { "job-\($0)." }
+        for (number, name) in names.enumerated() {
+            let (id, text) = (Value.string("\(number)"), Value.string(name))
+            var arguments: JobFields = ["job": text]
+            if number.isMultiple(of: 3) { arguments["priority"] = "high" }
+            if list == "later" { arguments["delay"] = .int(Int64(3_600 + 60 * number)) }
+            switch list {
+            case "failed": _ = try await store.write(Tuple([id, text, "error"]), to: "q failed", key: nil)
+            case "finished": _ = try await store.write(Tuple([id, text]), to: "q results", key: nil)
+            default: _ = try await store.perform(JobRequest(.add, queue: "q", arguments))
+            }
+        }
+        try await withServer(store: store) { client in
+            var (shown, next): ([String], String?) = ([], "/admin/queues/q?list=\(list)")
+            while let address = next {
+                let page = try await client.get(address).page
+                shown += page.text.matches(of: /job-[0-9]+\./).map { String($0.output) }
+                #expect(list == "later" ? page.text.contains("Time left: ") : !page.root.all("time").isEmpty)
+                next = page.root.all("a").first { $0["rel"] == "next" }?["href"]
+            }
+            #expect(shown == (["failed", "finished"].contains(list) ? names.reversed() : names))
+            for query in ["list=all", "from=yesterday"] {
+                #expect(try await client.get("/admin/queues/q?\(query)").status == 400)
+            }
+        }
+    }
+
+    @Test("can be read by everybody until there are accounts, as far as a program without a token may")
+    func withoutAccounts() async throws {
+        let store = InMemoryTupleStore()
+        for queue in ["photos", "wages"] { _ = try await store.perform(JobRequest(.add, queue: queue, ["job": "cat"])) }
+        let schedule = #"{"name":"weekly","cron":"0 7 * * mon","job":"count","zone":"Europe/Berlin"}"#
+        try await withServer(store: store) { client in
+            #expect(try await client.json("/v1/queues/photos/schedule", schedule).status == 200)
+            _ = try await store.acting(as: .operator).setPolicy(Policy(read: .signedIn), of: "wages jobs")
+            #expect(try await client.get("/cluster").page.links.contains { $0.address == "/admin/queues" })
+            let all = try await client.get("/admin/queues").page.text
+            #expect(all.contains("photos") && !all.contains("wages"), "\(all)")
+            #expect(try await client.get("/admin/queues/wages").status == 403)
+            let page = try await client.get("/admin/queues/photos").page
+            #expect(page.text.contains("cat") && !page.forms.contains { $0.action?.hasPrefix("/admin") == true })
+            let schedules = try await client.get("/admin/queues/photos?list=schedules").page.text
+            #expect(["weekly", "0 7 * * mon (Europe/Berlin)", "Time left: "].allSatisfy { schedules.contains($0) })
+
+            let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
+            try await alice.setUp()
+            try await bob.signUp(invitedBy: alice)
+            for path in ["/admin/queues", "/admin/queues/photos"] {
+                let statuses = [
+                    try await client.get(path).status, try await bob.get(path).status, try await alice.get(path).status,
+                ]
+                #expect(statuses == [303, 403, 200])
+            }
         }
     }
 

@@ -167,10 +167,7 @@ public struct Queue: Sendable {
         try await actions.send(.unschedule, ["name": .string(name)]).status == .done
     }
 
-    public func schedules() async throws(Failure) -> [QueueSchedule] {
-        let template = Template([.literal(.string("schedule")), .any, .any, .any, .any, .any])
-        return try await store.readAllPages(template, from: spaces.control).compactMap { QueueSchedule($0.tuple) }
-    }
+    public func schedules() async throws(Failure) -> [QueueSchedule] { try await actions.schedules() }
 
     /// The actions of admins: pause, resume, retry, delete, clear, and lists of jobs.
     public var actions: QueueActions { QueueActions(name, of: store, admin: admin) }

@@ -43,6 +43,7 @@ struct ClusterFiguresView: FramedView {
     var sessions: String
     var clusterID: String
     var events: [ClusterPageView.Event]
+    var showsQueues = false
 
     init(_ status: ClusterStatus, _ frame: Frame, now: WallTime, _ say: Language) {
         self.frame = frame

@@ -77,6 +77,7 @@ struct ClusterPageView: FramedView {
     var pushProblems: [PushProblemView] = []
     /// The demo teaches Raft, so its overview has the ends of the logs, too.
     var showsLogs: Bool
+    var showsQueues: Bool
     /// Whether *Add a machine* is at the top, or below the servers.
     var needsMachines: Bool
     var offersMachine: Bool
@@ -100,6 +101,7 @@ struct ClusterPageView: FramedView {
         let shown = status.siteProblems.filter { isOperator || $0.kind.concernsVisitors }
         quorum = QuorumView(status, shown: shown, say)
         showsLogs = isDemo
+        showsQueues = isOperator
         needsMachines = isAdmin && invitesMachines && status.voters.count < 3
         offersMachine = isAdmin && invitesMachines && !needsMachines
         map = ClusterMap.svg(status, say)

@@ -20,7 +20,8 @@ struct ClusterPages: PageArea {
             _ = try context.query()
             let viewer = await viewers.anyViewer(context)
             let frame = await frames.frame(viewer.say("Servers"), at: "/cluster/figures", viewer)
-            let view = ClusterFiguresView(await cluster.snapshot(), frame, now: clock.now, viewer.say)
+            var view = ClusterFiguresView(await cluster.snapshot(), frame, now: clock.now, viewer.say)
+            view.showsQueues = viewer.user?.role == .admin || !viewer.hasAccounts
             return .page(view, template: "clusterfigures")
         }
     }
