@@ -34,7 +34,7 @@ package enum GatewayLimits {
     package static let droppingSeconds = 30
     /// Seconds after which a connection without a request is closed.
     package static let idleSeconds = 75
-    /// The same for a connection over which a browser loads our pages. See `Deadlines.browserIdleEnd`.
+    /// The same for a connection over which a browser loads our pages without our service worker. See `Deadlines.browserIdleEnd`.
     package static let browserIdleSeconds = 2
     /// Requests of browsers whose ids the server remembers at the same time.
     package static let arrivedRequests = 65_536

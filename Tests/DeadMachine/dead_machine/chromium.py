@@ -15,7 +15,7 @@ from playwright.sync_api import Page, sync_playwright
 from browsing import say, sign_in
 from network import run
 
-from .site import ADDRESS, KEY, PATIENCE, WORKER_IS_READY, Site, wait_until
+from .site import ADDRESS, FORM_IS_ANSWERED, KEY, PATIENCE, SEND_FORM, WORKER_IS_READY, Site, wait_until
 
 # Leaves idle connections behind, as a page with pictures does.
 SIX_REQUESTS = "Promise.all([1, 2, 3, 4, 5, 6].map((n) => fetch(`/about?${n}`).then((reply) => reply.text()))).then(() => {})"
@@ -72,6 +72,32 @@ def click_after_reading(site: Site, has_script: bool) -> float:
         time.sleep(4)
         site.kill()
         return click(page, "/about")
+
+
+def form_after_reading(site: Site) -> float:
+    with open_page(site) as page:
+        click(page, "/")
+        time.sleep(4)
+        site.kill()
+        began = time.monotonic()
+        with page.expect_navigation(wait_until="domcontentloaded"):
+            page.evaluate(SEND_FORM)
+        assert page.evaluate(FORM_IS_ANSWERED), "another page came"
+        return time.monotonic() - began
+
+
+def like_after_reading(site: Site) -> float:
+    site.post(text := f"Post {os.urandom(4).hex()}")
+    with open_page(site) as page:
+        sign_in(page, ADDRESS, "ada")
+        like = page.locator("article", has_text=text).locator("[formaction$='/favourite']")
+        like.wait_for()
+        time.sleep(4)
+        site.kill()
+        began = time.monotonic()
+        like.dispatch_event("click")
+        like.locator(".count", has_text="1").wait_for(state="attached")
+        return time.monotonic() - began
 
 
 def click_at_once(site: Site, has_script: bool) -> float:

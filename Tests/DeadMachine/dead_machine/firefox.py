@@ -12,7 +12,7 @@ from typing import Any
 
 from servers import Failed
 
-from .site import ADDRESS, PATIENCE, WORKER_IS_READY, Site, wait_until
+from .site import ADDRESS, FORM_IS_ANSWERED, PATIENCE, SEND_FORM, WORKER_IS_READY, Site, wait_until
 
 
 class Firefox:
@@ -50,10 +50,11 @@ class Firefox:
 
 
 @contextmanager
-def open_page() -> Iterator[Firefox]:
+def open_page(has_script: bool = True) -> Iterator[Firefox]:
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         # The preferences for automation would change how Firefox connects.
-        Path(profile, "user.js").write_text('user_pref("remote.prefs.recommended", false);\nuser_pref("marionette.port", 0);\n')
+        preferences = {"remote.prefs.recommended": False, "marionette.port": 0, "javascript.enabled": has_script}
+        Path(profile, "user.js").write_text("".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in preferences.items()))
         command = ["firefox-esr", "--headless", "--marionette", "--profile", profile, "about:blank"]
         with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
             try:
@@ -67,12 +68,26 @@ def open_page() -> Iterator[Firefox]:
                 process.terminate()
 
 
-def click(site: Site, reading: float) -> float:
+@contextmanager
+def page_of_dead_machine(site: Site, reading: float, has_script: bool = True) -> Iterator[Firefox]:
     """reading: the seconds between the last click and the machine's death."""
-    with open_page() as firefox:
-        assert firefox.evaluate(WORKER_IS_READY), "the page has installed no service worker"
+    with open_page(has_script) as firefox:
+        assert not has_script or firefox.evaluate(WORKER_IS_READY), "the page has installed no service worker"
         firefox.click("/")
         wait_until(site.connections, "Firefox is connected to the victim", 5)
         time.sleep(reading)
         site.kill()
+        yield firefox
+
+
+def click(site: Site, reading: float, has_script: bool = True) -> float:
+    with page_of_dead_machine(site, reading, has_script) as firefox:
         return firefox.click("/about")
+
+
+def form_after_reading(site: Site) -> float:
+    with page_of_dead_machine(site, reading=4) as firefox:
+        began = time.monotonic()
+        firefox.evaluate(SEND_FORM)
+        wait_until(lambda: firefox.evaluate(FORM_IS_ANSWERED), "the form is answered", PATIENCE)
+        return time.monotonic() - began

@@ -23,6 +23,8 @@ class Case(NamedTuple):
 
 CASES = [
     Case("Chromium: click after reading", 5, partial(chromium.click_after_reading, has_script=True)),
+    Case("Chromium: like after reading", 5, chromium.like_after_reading),
+    Case("Chromium: form after reading", 5, chromium.form_after_reading),
     Case("Chromium: click right after a click", 5, partial(chromium.click_at_once, has_script=True)),
     Case("Chromium: click on the first page, idle connections", 5, chromium.click_on_first_page),
     Case("Chromium: click with three tabs, idle connections", 5, chromium.click_among_tabs),
@@ -35,6 +37,8 @@ CASES = [
     # Firefox itself waits 5.25 s for a silent address before it tries the next one.
     Case("Firefox: click after reading", 10, partial(firefox.click, reading=4)),
     Case("Firefox: click right after a click", 10, partial(firefox.click, reading=0)),
+    Case("Firefox: form after reading", 10, firefox.form_after_reading),
+    Case("Firefox, no JavaScript: click after reading", 10, partial(firefox.click, reading=4, has_script=False)),
     *(
         Case(f"{language} package: {state}", 5, partial(programs.package, language=language, is_connected=state == "connected"))
         for language in programs.COMMANDS

@@ -24,6 +24,9 @@ CERTIFICATE, KEY = FOLDER / "certificate.pem", FOLDER / "key.pem"
 PATIENCE = int(os.environ.get("PATIENCE", "30"))
 # Only the service worker rescues a click over a dead connection. The first page installs it.
 WORKER_IS_READY = "navigator.serviceWorker.ready.then(() => true)"
+# A form that the browser sends itself. It leads back to its page, whose new copy lacks this mark.
+SEND_FORM = """(document.body.dataset.old = "yes", document.querySelector('form[action="/language"]').submit())"""
+FORM_IS_ANSWERED = "!!document.querySelector('body:not([data-old]) footer') && location.pathname !== '/language'"
 
 
 def wait_until(condition: Callable[[], object], what: str, seconds: float = 90) -> None:

@@ -6,6 +6,7 @@ import Testing
 @Suite("The rules for connections of browsers")
 struct BrowserRuleTests {
     private static let script = ["Sec-Fetch-Site": "same-origin", "Sec-Fetch-Dest": "empty"]
+    private static let worker = script.merging(["Starling-Worker": "ready"]) { $1 }
     private static let chromium = ["User-Agent": "Mozilla/5.0 Chrome/156.0", "Sec-Fetch-Site": "same-origin"]
 
     /// Returns the headers of the response.
@@ -27,7 +28,32 @@ struct BrowserRuleTests {
         return connection.isOpen
     }
 
-    @Test("a page's idle connection ends after two seconds")
+    @Test("a connection has the usual idle time once the browser has named our service worker, whatever it loads next")
+    func withWorker() throws {
+        let connection = SimulatedConnection()
+        #expect(try ask("/", Self.worker, on: connection)["keep-alive"] == nil)
+        // Chromium asks for the worker's own file as if it had no JavaScript.
+        for destination in ["image", "serviceworker", "empty"] {
+            connection.wait(.seconds(70))
+            try #require(connection.isOpen)
+            let headers = try ask("/", Self.chromium.merging(["Sec-Fetch-Dest": destination]) { $1 }, on: connection)
+            #expect(headers["keep-alive"] == nil && headers["connection"] == nil)
+        }
+        connection.wait(.seconds(76))
+        #expect(!connection.isOpen)
+    }
+
+    @Test("a page that loads without the service worker makes its connection brief again")
+    func workerIsGone() throws {
+        let connection = SimulatedConnection()
+        try ask("/", Self.worker, on: connection)
+        try ask("/", ["Sec-Fetch-Site": "same-origin", "Sec-Fetch-Dest": "document"], on: connection)
+        try ask("/livez", Self.script, on: connection)
+        connection.wait(.seconds(2))
+        #expect(!connection.isOpen)
+    }
+
+    @Test("without the service worker, a page's idle connection ends after two seconds")
     func pages() throws {
         #expect(try !staysOpen("/livez", Self.script))
         #expect(try !staysOpen("/", ["Sec-Fetch-Site": "cross-site", "Sec-Fetch-Dest": "document"]))

@@ -1,6 +1,6 @@
 import { all, make } from "./texts.js";
 import { delay } from "./retries.js";
-import { look, note } from "./lost.js";
+import { keepSpare, look, note } from "./lost.js";
 import { load, renew } from "./renew.js";
 import { markUnread } from "./unread.js";
 import { offerNew, showFirstPosts } from "./strip.js";
@@ -46,6 +46,8 @@ export const listen = (address, kinds, hear) => {
         hear(event);
       });
     }
+    // The stream has taken the connection that brought the page.
+    source.addEventListener("open", keepSpare);
     // The browser would connect again by itself, but without backing off. A refusal has the state 2, and its `Retry-After` cannot be read.
     source.addEventListener("error", ({ target }) => retry(delay(failures + (target.readyState === 2 ? 3 : 0))));
   };

@@ -1,5 +1,5 @@
 import { all } from "./texts.js";
-import { delay, pause, probe } from "./retries.js";
+import { delay, getFresh, pause, probe, workerHeader } from "./retries.js";
 
 const lost = document.getElementById("lost");
 // The page that a browser shows when no server responds.
@@ -53,3 +53,6 @@ addEventListener("beforeunload", async () => {
   for (const [image, address] of loading) image.src = address;
 });
 navigator.serviceWorker?.register("/worker.js").catch(() => {});
+
+// Makes sure that the next click finds an open connection.
+export const keepSpare = () => navigator.serviceWorker?.ready.then(() => getFresh("/livez", 8000, workerHeader)).catch(() => {});

@@ -10,21 +10,23 @@ export const delay = (failures, reply) => {
 };
 
 // Firefox needs over five seconds to get past a silent address.
-const get = (address, time = 8000) => fetch(address, { cache: "no-store", signal: AbortSignal.timeout(time) });
+export const getFresh = (address, time = 8000, headers = {}) => fetch(address, { cache: "no-store", headers, signal: AbortSignal.timeout(time) });
+// This header says that the service worker gets clicks past a dead machine, so the server keeps the connection open.
+export const workerHeader = { "Starling-Worker": "ready" };
 let flushed = null;
 let nextFlush = 0;
 
 // Fetches a response that costs a server next to nothing.
 export const probe = async (address) => {
-  const first = get(address);
+  const first = getFresh(address);
   if (await Promise.race([first, pause(700)])) return first;
   if (Date.now() > nextFlush) {
     nextFlush = Date.now() + 20000;
     // A browser keeps up to six connections, and closes one if its request is cancelled.
-    flushed = Promise.allSettled([1, 2, 3, 4, 5].map(() => get("/livez", 300)));
+    flushed = Promise.allSettled([1, 2, 3, 4, 5].map(() => getFresh("/livez", 300)));
   }
   await flushed;
-  return Promise.any([first, get(address)]);
+  return Promise.any([first, getFresh(address)]);
 };
 
 // Like `fetch`, for idempotent requests. It repeats a slow request once, and only if a server says that the request has

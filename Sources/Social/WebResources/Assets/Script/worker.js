@@ -1,4 +1,4 @@
-import { ask } from "./retries.js";
+import { ask, probe, workerHeader } from "./retries.js";
 import { freeConnections, isRemoteFile, poll } from "./remote.js";
 
 // The service worker gets clicks past a dead machine. If no server responds under this name, it shows a page of ours,
@@ -14,11 +14,20 @@ self.addEventListener("fetch", (event) => {
   if (mode === "navigate") freeConnections();
   else if (isRemoteFile(event.request)) event.respondWith(poll(event.request));
   // Leave downloads to the browser, because their files may be large. A provider's code works once, so it must not be repeated.
-  if (mode !== "navigate" || method !== "GET" || /^\/(account\/data$|files\/|login\/provider)/.test(new URL(url).pathname)) return;
+  if (mode !== "navigate" || /^\/(account\/data$|files\/|login\/provider)/.test(new URL(url).pathname)) return;
+  const isFromHere = referrer.startsWith(`${location.origin}/`);
+  if (method !== "GET") {
+    // A form must not be repeated, so it waits for a connection that works. Leave uploads to the browser, because they may take
+    // long. Leave other sites' forms, too, so that they cannot pass for ours.
+    if (isFromHere && !headers.get("Content-Type")?.startsWith("multipart/")) {
+      event.respondWith(probe("/livez").catch(() => {}).then(() => fetch(event.request)));
+    }
+    return;
+  }
   const show = async () => {
     try {
       // Forms lead back to the referrer. Unless it is given, the browser names this script instead.
-      const reply = await ask(event.request, { headers, referrer: referrer.startsWith(`${location.origin}/`) ? referrer : "" });
+      const reply = await ask(event.request, { headers: [...headers, ...Object.entries(workerHeader)], referrer: isFromHere ? referrer : "" });
       // A first visit does not load that page. It is loaded again whenever the browser starts the worker, because servers come and go.
       if (!isKept) event.waitUntil(keep().catch(() => {}));
       isKept = true;

@@ -12,6 +12,8 @@ struct BrowserRequest {
     /// Chromium ignores `Keep-Alive`, so it keeps a connection if the machine dies before the server has closed it. Without JavaScript it sends
     /// no `Sec-CH-UA`. It asks for a document itself only where our service worker does not run.
     let isLast: Bool
+    /// Whether our service worker gets this browser's next click past a dead machine. Nil if the request does not tell, as for a picture.
+    let hasWorker: Bool?
 
     /// Nil for requests of programs, of apps, and of other sites' pages.
     init?(_ request: HTTPRequest) {
@@ -32,6 +34,7 @@ struct BrowserRequest {
         isForwarded = Self.isForwarded(fields)
         let hasNoScript = destination != "empty" && !fields.contains(.secCHUA)
         isLast = (destination == "document" || hasNoScript) && agent.containsBytes(of: "Chrome/")
+        hasWorker = fields.contains(.worker) ? true : destination == "document" ? false : nil
     }
 
     static func isForwarded(_ fields: HTTPFields) -> Bool {
@@ -57,5 +60,6 @@ extension HTTPField.Name {
     // The names are valid tokens, so none of these is nil.
     fileprivate static let secFetchDest = HTTPField.Name("Sec-Fetch-Dest")!
     fileprivate static let secCHUA = HTTPField.Name("Sec-CH-UA")!
+    fileprivate static let worker = HTTPField.Name("Starling-Worker")!
     fileprivate static let realIP = HTTPField.Name("X-Real-IP")!
 }

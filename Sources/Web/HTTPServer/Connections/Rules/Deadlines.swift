@@ -25,7 +25,7 @@ struct Deadlines {
     var hangUpCheck: Instant?
     private(set) var idleEnd: Instant
     /// A browser sends the next click over an idle connection, and waits for minutes if the machine has died meanwhile. For a new connection, it
-    /// tries the site's other addresses. So its connections end early.
+    /// tries the site's other addresses. So its connections end early, unless our service worker rescues that click.
     var browserIdleEnd: Instant?
     /// The next look at a client that is behind with reading, and the bytes that its machine had acknowledged at the last one.
     var readCheck: (time: Instant, acknowledged: UInt64?)?
@@ -34,9 +34,9 @@ struct Deadlines {
 
     init(idleSince now: Instant) { idleEnd = now + Self.idle }
 
-    mutating func restartIdleTime(at now: Instant, isBrowser: Bool) {
+    mutating func restartIdleTime(at now: Instant, isBrief: Bool) {
         idleEnd = now + Self.idle
-        browserIdleEnd = isBrowser ? now + Self.browserIdle : nil
+        browserIdleEnd = isBrief ? now + Self.browserIdle : nil
     }
 
     mutating func noteClient(isBehind: Bool, at now: Instant) {

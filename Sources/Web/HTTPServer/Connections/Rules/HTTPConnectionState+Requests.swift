@@ -9,7 +9,7 @@ extension HTTPConnectionState {
         case .open:
             if exchange == nil, !hasPartialHead {
                 hasPartialHead = true
-                deadlines.restartIdleTime(at: now, isBrowser: false)
+                deadlines.restartIdleTime(at: now, isBrief: false)
             }
             if exchange?.bodyFailure == nil { parser.append(bytes) } else { drop(bytes.count) }
         case .ending, .aborting: drop(bytes.count)
@@ -25,7 +25,7 @@ extension HTTPConnectionState {
         guard let first = bytes.first else { return }
         stage = .open
         if hasCertificate, !(UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(first) {
-            isBrowser = !isProxy && BrowserRequest.isBrowserHello(bytes)
+            isBrief = !isProxy && BrowserRequest.isBrowserHello(bytes)
             emit(.startTLS)
         } else if first == 22 {
             emit(.reportTLSWithoutCertificate)
@@ -82,14 +82,15 @@ extension HTTPConnectionState {
     private mutating func begin(_ head: HTTPHead) throws(APIError) -> (HTTPRequest, id: String?) {
         let request = try HTTPRequest(head)
         let browser = BrowserRequest(request)
-        isBrowser = browser?.isForwarded == false && !isProxy
+        hasWorker = browser?.hasWorker ?? hasWorker
+        isBrief = browser?.isForwarded == false && !isProxy && !hasWorker
         hasPartialHead = false
         dropped = 0
         // A client that offers another protocol may already speak it after this request.
         var next = Exchange(isLast: !head.keepsAlive || request.headerFields.contains(.upgrade))
         next.isHead = request.method == .head
         next.isHTTP10 = head.minorVersion == 0
-        next.isLastOfBrowser = isBrowser && browser?.isLast == true
+        next.isLastOfBrowser = isBrief && browser?.isLast == true
         // A client of HTTP/1.0 would take `100 Continue` for the response.
         next.awaitsContinue =
             head.hasBody && !next.isHTTP10 && request.headerFields[.expect]?.lowercased() == "100-continue"

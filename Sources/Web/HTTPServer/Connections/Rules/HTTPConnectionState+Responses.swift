@@ -41,7 +41,7 @@ extension HTTPConnectionState {
         if response.headers[.connection] == "close" { return .close }
         // The request that follows a redirect comes at once.
         if exchange.isLastOfBrowser, !response.headers.contains(.location) { return .close }
-        return .keep(isAnnounced: exchange.isHTTP10, isBrief: isBrowser)
+        return .keep(isAnnounced: exchange.isHTTP10, isBrief: isBrief)
     }
 
     mutating func writePart(_ bytes: [UInt8]) {
@@ -104,7 +104,7 @@ extension HTTPConnectionState {
     mutating func awaitNextRequest() {
         exchange = nil
         deadlines.abort = nil
-        deadlines.restartIdleTime(at: now, isBrowser: isBrowser)
+        deadlines.restartIdleTime(at: now, isBrief: isBrief)
         if isStopping { end(droppingInputFor: Deadlines.lastResponse) }
     }
 

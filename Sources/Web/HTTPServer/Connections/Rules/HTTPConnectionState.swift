@@ -109,8 +109,10 @@ struct HTTPConnectionState {
     /// When the kernel last gave its counts.
     var countedAt: Instant?
 
-    /// Whether the latest request, or the TLS handshake, was a browser's.
-    var isBrowser = false
+    /// Whether the connection ends early when it is idle: the latest request, or the TLS handshake, was from a browser without our service worker.
+    var isBrief = false
+    /// Whether the browser has said that our service worker runs. Its requests for pictures cannot say so, and must not undo it.
+    var hasWorker = false
     var isStopping = false
     var isInputEnded = false
     var isOutputFinished = false
@@ -164,7 +166,7 @@ struct HTTPConnectionState {
         self.now = now
         switch input {
         case .received(let bytes): receive(bytes)
-        case .secured: deadlines.restartIdleTime(at: now, isBrowser: isBrowser)
+        case .secured: deadlines.restartIdleTime(at: now, isBrief: isBrief)
         case .sent(let unsent): note(unsent: unsent)
         case .inputEnded:
             isInputEnded = true
@@ -276,6 +278,6 @@ struct HTTPConnectionState {
         emit(.noteUnread(unsent))
         guard before == 0 || unsent == 0 else { return }
         deadlines.noteClient(isBehind: unsent > 0, at: now)
-        if unsent == 0 { deadlines.restartIdleTime(at: now, isBrowser: isBrowser) }
+        if unsent == 0 { deadlines.restartIdleTime(at: now, isBrief: isBrief) }
     }
 }

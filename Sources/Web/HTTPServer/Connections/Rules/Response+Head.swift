@@ -4,7 +4,7 @@ extension Response {
     /// What becomes of the connection after a response.
     enum Persistence: Equatable {
         case close
-        /// A client of HTTP/1.0 expects the end unless it hears otherwise. A browser's connection is kept only briefly.
+        /// A client of HTTP/1.0 expects the end unless it hears otherwise. See `Deadlines.browserIdleEnd` for brief connections.
         case keep(isAnnounced: Bool, isBrief: Bool)
         case upgrade
     }
