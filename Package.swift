@@ -289,7 +289,8 @@ let commandTests = [
         "Browser/journey.py", "Browser/browsing.py", "Browser/outages.py", "Browser/frame.py", "Browser/first_week.py",
         "Microblog/events.py", "Microblog/mastodon_club.py", "Browser/second_factors.py", "Browser/club.py",
         "Browser/people.py", "Browser/composing.py", "Browser/place.py", "Browser/reading.py", "Browser/moving_on.py",
-        "Browser/slow_instance.py", "Browser/viewer.py", "Federation/peer.py", "Federation/being_followed.py",
+        "Browser/slow_instance.py", "Browser/taps.py", "Browser/viewer.py", "Federation/peer.py",
+        "Federation/being_followed.py",
         "Federation/following.py", "Federation/moving.py", "Microblog/time_zones.py")
 ]
 

@@ -85,6 +85,9 @@ static const unsigned char file_position_js[] = {
 static const unsigned char file_posts_js[] = {
 #embed "Assets/Script/posts.js"
 };
+static const unsigned char file_presses_js[] = {
+#embed "Assets/Script/presses.js"
+};
 static const unsigned char file_previews_js[] = {
 #embed "Assets/Script/previews.js"
 };
@@ -268,6 +271,7 @@ const struct web_resource web_assets[] = {
     {"pictures.js", file_pictures_js, sizeof file_pictures_js},
     {"position.js", file_position_js, sizeof file_position_js},
     {"posts.js", file_posts_js, sizeof file_posts_js},
+    {"presses.js", file_presses_js, sizeof file_presses_js},
     {"previews.js", file_previews_js, sizeof file_previews_js},
     {"push.js", file_push_js, sizeof file_push_js},
     {"readers.js", file_readers_js, sizeof file_readers_js},

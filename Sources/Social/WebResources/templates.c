@@ -196,6 +196,9 @@ static const unsigned char file_groupsearch_mustache[] = {
 static const unsigned char file_groupsettings_mustache[] = {
 #embed "Templates/groupsettings.mustache"
 };
+static const unsigned char file_guests_mustache[] = {
+#embed "Templates/guests.mustache"
+};
 static const unsigned char file_guide_mustache[] = {
 #embed "Templates/guide.mustache"
 };
@@ -216,6 +219,9 @@ static const unsigned char file_importstate_mustache[] = {
 };
 static const unsigned char file_invitations_mustache[] = {
 #embed "Templates/invitations.mustache"
+};
+static const unsigned char file_lastmessages_mustache[] = {
+#embed "Templates/lastmessages.mustache"
 };
 static const unsigned char file_layout_mustache[] = {
 #embed "Templates/layout.mustache"
@@ -247,6 +253,9 @@ static const unsigned char file_mailserver_mustache[] = {
 static const unsigned char file_measures_mustache[] = {
 #embed "Templates/measures.mustache"
 };
+static const unsigned char file_messagelist_mustache[] = {
+#embed "Templates/messagelist.mustache"
+};
 static const unsigned char file_messages_mustache[] = {
 #embed "Templates/messages.mustache"
 };
@@ -261,6 +270,9 @@ static const unsigned char file_newcomer_mustache[] = {
 };
 static const unsigned char file_newgroup_mustache[] = {
 #embed "Templates/newgroup.mustache"
+};
+static const unsigned char file_nextdates_mustache[] = {
+#embed "Templates/nextdates.mustache"
 };
 static const unsigned char file_notifications_mustache[] = {
 #embed "Templates/notifications.mustache"
@@ -294,6 +306,9 @@ static const unsigned char file_postlist_mustache[] = {
 };
 static const unsigned char file_preferences_mustache[] = {
 #embed "Templates/preferences.mustache"
+};
+static const unsigned char file_pressed_mustache[] = {
+#embed "Templates/pressed.mustache"
 };
 static const unsigned char file_problem_mustache[] = {
 #embed "Templates/problem.mustache"
@@ -363,6 +378,9 @@ static const unsigned char file_timeline_mustache[] = {
 };
 static const unsigned char file_token_mustache[] = {
 #embed "Templates/token.mustache"
+};
+static const unsigned char file_told_mustache[] = {
+#embed "Templates/told.mustache"
 };
 static const unsigned char file_topicitem_mustache[] = {
 #embed "Templates/topicitem.mustache"
@@ -443,6 +461,7 @@ const struct web_resource web_templates[] = {
     {"groups.mustache", file_groups_mustache, sizeof file_groups_mustache},
     {"groupsearch.mustache", file_groupsearch_mustache, sizeof file_groupsearch_mustache},
     {"groupsettings.mustache", file_groupsettings_mustache, sizeof file_groupsettings_mustache},
+    {"guests.mustache", file_guests_mustache, sizeof file_guests_mustache},
     {"guide.mustache", file_guide_mustache, sizeof file_guide_mustache},
     {"hidden.mustache", file_hidden_mustache, sizeof file_hidden_mustache},
     {"history.mustache", file_history_mustache, sizeof file_history_mustache},
@@ -450,6 +469,7 @@ const struct web_resource web_templates[] = {
     {"importprogress.mustache", file_importprogress_mustache, sizeof file_importprogress_mustache},
     {"importstate.mustache", file_importstate_mustache, sizeof file_importstate_mustache},
     {"invitations.mustache", file_invitations_mustache, sizeof file_invitations_mustache},
+    {"lastmessages.mustache", file_lastmessages_mustache, sizeof file_lastmessages_mustache},
     {"layout.mustache", file_layout_mustache, sizeof file_layout_mustache},
     {"list.mustache", file_list_mustache, sizeof file_list_mustache},
     {"listfields.mustache", file_listfields_mustache, sizeof file_listfields_mustache},
@@ -460,11 +480,13 @@ const struct web_resource web_templates[] = {
     {"mailedanswer.mustache", file_mailedanswer_mustache, sizeof file_mailedanswer_mustache},
     {"mailserver.mustache", file_mailserver_mustache, sizeof file_mailserver_mustache},
     {"measures.mustache", file_measures_mustache, sizeof file_measures_mustache},
+    {"messagelist.mustache", file_messagelist_mustache, sizeof file_messagelist_mustache},
     {"messages.mustache", file_messages_mustache, sizeof file_messages_mustache},
     {"moderation.mustache", file_moderation_mustache, sizeof file_moderation_mustache},
     {"moving.mustache", file_moving_mustache, sizeof file_moving_mustache},
     {"newcomer.mustache", file_newcomer_mustache, sizeof file_newcomer_mustache},
     {"newgroup.mustache", file_newgroup_mustache, sizeof file_newgroup_mustache},
+    {"nextdates.mustache", file_nextdates_mustache, sizeof file_nextdates_mustache},
     {"notifications.mustache", file_notifications_mustache, sizeof file_notifications_mustache},
     {"offline.mustache", file_offline_mustache, sizeof file_offline_mustache},
     {"oldposts.mustache", file_oldposts_mustache, sizeof file_oldposts_mustache},
@@ -476,6 +498,7 @@ const struct web_resource web_templates[] = {
     {"postform.mustache", file_postform_mustache, sizeof file_postform_mustache},
     {"postlist.mustache", file_postlist_mustache, sizeof file_postlist_mustache},
     {"preferences.mustache", file_preferences_mustache, sizeof file_preferences_mustache},
+    {"pressed.mustache", file_pressed_mustache, sizeof file_pressed_mustache},
     {"problem.mustache", file_problem_mustache, sizeof file_problem_mustache},
     {"queue.mustache", file_queue_mustache, sizeof file_queue_mustache},
     {"queues.mustache", file_queues_mustache, sizeof file_queues_mustache},
@@ -499,6 +522,7 @@ const struct web_resource web_templates[] = {
     {"thread.mustache", file_thread_mustache, sizeof file_thread_mustache},
     {"timeline.mustache", file_timeline_mustache, sizeof file_timeline_mustache},
     {"token.mustache", file_token_mustache, sizeof file_token_mustache},
+    {"told.mustache", file_told_mustache, sizeof file_told_mustache},
     {"topicitem.mustache", file_topicitem_mustache, sizeof file_topicitem_mustache},
     {"topicrights.mustache", file_topicrights_mustache, sizeof file_topicrights_mustache},
     {"votes.mustache", file_votes_mustache, sizeof file_votes_mustache},

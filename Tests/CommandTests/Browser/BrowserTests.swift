@@ -76,6 +76,11 @@ struct BrowserTests {
         try await run("frame.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
     }
 
+    @Test("a like, an answer and a message take one request, show at once, and are taken back if they are refused")
+    func taps() async throws {
+        try await run("taps.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
+    }
+
     @Test("a like does not wait for a slow instance's pictures, which appear later, with and without JavaScript")
     func slowInstance() async throws {
         let port = Ports.base()

@@ -182,7 +182,7 @@ def name_somebody(alice):
 
 
 def like_in_vain(alice):
-    """A refusal is shown beside the post, and the reader stays on the page."""
+    """A refusal is shown, and the reader stays on the page."""
     alice.goto(f"{HERE}/latest")
     page = "<main><h1>Too few servers answer</h1><p>Try again in a moment.</p></main>"
     alice.evaluate(f"void (window.fetch = async () => new Response({page!r}, {{status: 503}}))")

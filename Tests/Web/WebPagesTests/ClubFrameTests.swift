@@ -14,7 +14,7 @@ extension Club.Member {
 
     /// - Returns: the id of the event's post.
     @discardableResult
-    fileprivate func plan(_ title: String, inDays days: Double, in group: String, _ more: [String: String] = [:])
+    func plan(_ title: String, inDays days: Double, in group: String, _ more: [String: String] = [:])
         async throws -> String
     {
         let day = Date(timeIntervalSinceNow: days * 86_400).ISO8601Format().prefix(10)

@@ -10,7 +10,7 @@ package enum PageScript {
         "position", "strip", "live",
         "pictures", "drafts",
         "compose", "elsewhere",
-        "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",
+        "presses", "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",
     ]
 
     /// The modules of the post form. They may import those of the page, too.

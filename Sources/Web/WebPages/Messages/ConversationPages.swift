@@ -51,7 +51,7 @@ struct ConversationPages: PageArea {
                 .init(name: $0.distinctName, url: PagePath.person($0.name) ?? "/", isLast: $0.name == people.last?.name)
             })
         view.messages = messages(of: found, back: path, viewer)
-        view.earlierURL = found.hasEarlier ? found.posts.first.map { "\(path)?before=\($0.id)" } : nil
+        view.earlierURL = Self.address(before: found, at: path)
         guard before == nil else {
             view.newestURL = path
             return .page(view, template: "conversation")
@@ -64,6 +64,19 @@ struct ConversationPages: PageArea {
             try? await timelines.see(conversation.last.id, inConversation: id, as: user)
         }
         return .page(view, template: "conversation")
+    }
+
+    /// The end of a conversation without its page, for the script that has just sent a message.
+    func lastMessages(of id: UInt64, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {
+        let found = try await timelines.conversation(id, before: nil, upTo: Self.refreshed, of: user)
+        let path = "/messages/\(id)"
+        let view = LastMessagesView(
+            messages: messages(of: found, back: path, viewer), earlierURL: Self.address(before: found, at: path))
+        return .page(Templates.shared.render(view, "lastmessages", in: viewer.say), in: viewer.say)
+    }
+
+    private static func address(before page: ConversationPage, at path: String) -> String? {
+        page.hasEarlier ? page.posts.first.map { "\(path)?before=\($0.id)" } : nil
     }
 
     /// The newest page reaches back to the first unread message. The script asks for those since the last that it has.
@@ -108,6 +121,11 @@ struct ConversationPages: PageArea {
         (form.inReplyTo, form.isOpen) = (first.description, true)
         view.form = await formReaders.added(to: form, viewer)
     }
+}
+
+private struct LastMessagesView: Encodable, Sendable {
+    var messages: [ConversationView.Message]
+    var earlierURL: String?
 }
 
 extension RequestContext {

@@ -268,7 +268,16 @@ struct PostingRoutes: PageArea {
         var response = Response.redirect(isShown ? "\(back == "/" ? start : back)#post-\(id)" : fallback)
         if entered.to != nil, let user = viewer.user {
             // A message is in its conversation.
-            response = .redirect(messageRecipients.path(ofMessage: id, for: user))
+            let path = messageRecipients.path(ofMessage: id, for: user)
+            response = .redirect(path)
+            // The script gets the message with the response. If that fails, it loads the conversation itself.
+            if context.isSentByScript, let conversation = timelines.conversation(with: id, of: user),
+                back == "/messages/\(conversation)",
+                let last = try? await ConversationPages(parts: parts).lastMessages(of: conversation, viewer, user)
+            {
+                response = last
+                response.headers[.location] = path
+            }
         } else if let user = viewer.user, !entered.back.isEmpty {
             response = try await flash.send(FlashMessage(viewer.say("Posted")), with: response, to: user, context)
         }

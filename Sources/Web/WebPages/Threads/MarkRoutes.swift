@@ -12,7 +12,7 @@ struct MarkRoutes: PageArea {
     func addRoutes(to routes: inout Routes) {
         for (name, mark) in [("favourite", Mark.favourite), ("boost", .boost), ("bookmark", .bookmark)] {
             routes.on(.post, "/posts/:id/\(name)") { context in
-                try await forms.pressed(context) { user, form, say in
+                try await postButtons.pressed(context) { user, form, say in
                     let isSet = form.flag("set")
                     try await posts.mark(try context.postID(), mark, isSet, as: user)
                     if mark == .boost, isSet, posts.mustAsk(toBoost: try context.postID(), user.name) {
@@ -23,7 +23,7 @@ struct MarkRoutes: PageArea {
             }
         }
         routes.on(.post, "/posts/:id/pin") { context in
-            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+            try await postButtons.pressed(context, at: context.postAnchor) { user, form, say in
                 try await accounts.pin(try context.postID(), form.flag("set"), as: user)
                 return FlashMessage(
                     form.flag("set")
@@ -31,14 +31,14 @@ struct MarkRoutes: PageArea {
             }
         }
         routes.on(.post, "/posts/:id/group-pin") { context in
-            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+            try await postButtons.pressed(context, at: context.postAnchor) { user, form, say in
                 try await posts.groupPins.set(form.flag("set"), try context.postID(), as: user)
                 return FlashMessage(
                     form.flag("set") ? say("The post is pinned to the group.") : say("The post is no longer pinned."))
             }
         }
         routes.on(.post, "/posts/:id/mute") { context in
-            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+            try await postButtons.pressed(context, at: context.postAnchor) { user, form, say in
                 let id = try context.postID()
                 try await relationships.muteConversation(of: id, form.flag("set"), as: user)
                 return FlashMessage(

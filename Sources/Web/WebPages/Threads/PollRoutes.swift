@@ -4,6 +4,7 @@ import MicroblogHTTP
 import HTTPMessages
 import Localization
 import Microblog
+import TupleSpace
 
 /// The form by which people vote in a poll, and the names of its voters.
 struct PollRoutes: PageArea {
@@ -11,15 +12,29 @@ struct PollRoutes: PageArea {
 
     func addRoutes(to routes: inout Routes) {
         routes.on(.post, "/posts/:id/vote") { context in
-            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+            try await postButtons.pressed(context, at: context.postAnchor) { user, form, say in
                 let id = try context.postID()
                 let choices = form.all("choice").compactMap { Int($0) }
                 guard !choices.isEmpty else { return FlashMessage(say("Choose an option first.")) }
-                let isPoll = try await posts.vote(choices, in: id, as: user).original.post.details.event == nil
+                let isPoll = try await vote(choices, in: id, as: user, context).original.post.details.event == nil
                 return FlashMessage(isPoll ? say("Your vote has been counted.") : say("Your answer is saved."))
             }
         }
         viewers.onPage(&routes, "/posts/:id/votes", needs: .user) { try await votes($0, $1, $2) }
+    }
+
+    /// The page's script repeats a vote whose response was lost. The first one counts, so the second one is no error.
+    private func vote(_ choices: [Int], in id: TupleID, as user: SignedInUser, _ context: RequestContext) async throws
+        -> Status
+    {
+        do {
+            return try await posts.vote(choices, in: id, as: user)
+        } catch let problem as BlogError where problem.kind == .invalid && context.isSentByScript {
+            let status = try await timelines.status(id, for: user.reader)
+            let post = status.original.post
+            guard post.details.event == nil, post.results?.ownChoices == Set(choices).sorted() else { throw problem }
+            return status
+        }
     }
 
     private func votes(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws -> Response {

@@ -21,7 +21,7 @@ struct QuotePages: PageArea {
             return .page(view, template: "timeline")
         }
         routes.on(.post, "/posts/:id/withdraw") { context in
-            try await forms.pressed(context, at: context.postAnchor) { user, form, say in
+            try await postButtons.pressed(context, at: context.postAnchor) { user, form, say in
                 let isWithdrawn = form.flag("set")
                 try await posts.withdraw(from: try context.postID(), isWithdrawn, as: user)
                 return FlashMessage(

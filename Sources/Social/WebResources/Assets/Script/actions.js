@@ -6,7 +6,7 @@ import { carried, ownServers, readerPath } from "./arrival.js";
 export const underWay = new Map();
 const retried = new WeakSet();
 
-const showNotice = (text, kind = "unsaved") => {
+export const showNotice = (text, kind = "unsaved") => {
   const close = make("label", { className: "dismiss" }, make("input", { type: "checkbox", className: "unseen", ariaLabel: say("Close") }));
   const line = make("div", { className: `notice news ${kind}` }, make("p", {}, text), close);
   document.querySelector(".told").replaceChildren(line);

@@ -1,7 +1,8 @@
 import { all, learnTexts, make, say } from "./texts.js";
 import { tellTimes } from "./times.js";
 import { carried } from "./arrival.js";
-import { entryOf, load, postsOf } from "./renew.js";
+import { pause } from "./retries.js";
+import { entryOf, fits, load, postsOf } from "./renew.js";
 import { edge, listOf, pagerOf, steadily } from "./paging.js";
 import { follow } from "./live.js";
 
@@ -128,6 +129,16 @@ export const catchUp = () => {
   return loading;
 };
 
+let sending = null;
+// Shows the last messages from the response to the reader's own, if they join those in the list. `request` resolves to that page.
+export const showResponse = (request) => {
+  sending = request.then(({ page }) => {
+    const first = page && fits(page) && page.querySelector("article");
+    if (first && entryOf(first) <= newestOf(postsOf())) following(() => merge(page));
+  });
+  return sending.then(() => request);
+};
+
 // The server counts the messages after the one in the stream's address.
 let shownCount = 0;
 let counted = 0;
@@ -138,8 +149,12 @@ document.addEventListener("counted", async ({ detail }) => {
   if (isCatchingUp) return;
   isCatchingUp = true;
   while (counted !== shownCount || isBehind) {
+    // The response to the reader's own message may bring all that was counted.
+    await Promise.race([sending, pause(1000)]);
     const wanted = counted;
-    if (!await catchUp()) break;
+    const from = BigInt(stream.dataset.stream.match(/\d+$/)[0]);
+    const isShown = !isBehind && wanted > shownCount && wanted === postsOf().filter((post) => entryOf(post) > from).length;
+    if (!isShown && !await catchUp()) break;
     shownCount = wanted;
   }
   isCatchingUp = false;

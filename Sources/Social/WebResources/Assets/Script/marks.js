@@ -1,9 +1,8 @@
-import { all, make, parse, problem } from "./texts.js";
+import { all, parse } from "./texts.js";
 import { tellTimes } from "./times.js";
-import { postpone, underWay } from "./actions.js";
-import { look } from "./lost.js";
 import { askPage, fits, goTo, postsOf, renewDates } from "./renew.js";
 import { showList, tellExtended } from "./paging.js";
+import { isAnswer, sendButton, stateOf, togglesOf, within } from "./presses.js";
 
 // Buttons on posts and people, and votes, update the page in place. The forms in this set got a response that does not
 // fit into the page, and are sent as if there were no script.
@@ -33,79 +32,74 @@ const showFollowed = (page, button) => {
   tellExtended();
 };
 
-document.addEventListener("submit", async (event) => {
-  const { target: form, submitter: button } = event;
-  const post = form.closest("article.post");
-  // Deleting the page's own post, or blocking its author, leaves the page. An answer changes all of its event's page.
-  // So these forms are sent as usual.
-  if (!button || plain.has(form) || !button.matches('[name=set]:not(.main [formaction$="/block"]), .post .poll button:not(.event-page *), .post:not(.main) [formaction$="/delete"]')) return;
-  event.preventDefault();
-  for (const old of all(".sending", post || told)) old.remove();
-  const body = new URLSearchParams(new FormData(form));
-  if (button.name) body.set(button.name, button.value);
-  const address = button.getAttribute("formaction") || form.getAttribute("action");
-  // Toggle the button at once, because the response may take a while.
-  const isSet = button.ariaPressed;
-  if (isSet) button.ariaPressed = String(isSet !== "true");
-  let renewed = null;
-  underWay.set(address, body.get("set"));
-  try {
-    const reply = await askPage(address, { method: "POST", body });
-    const page = parse(await reply.text());
-    if ([502, 504].includes(reply.status)) throw new Error("the proxy has no server");
-    underWay.delete(address);
-    if (!reply.ok) {
-      button.ariaPressed = isSet;
-      (post || told).append(make("p", { className: "sending notice", role: "alert" }, problem(page)));
-      return;
-    }
-    renewed = page.getElementById(post ? post.id : address);
-    const said = page.querySelector(".told > *");
-    if (said && said !== renewed) told.replaceChildren(said);
-    // The button shows the new state, so only screen readers need the notice.
-    if (said && isSet) said.className = "unseen";
-    // The action succeeded, but the post is no longer on this page of the list.
-    if (post && !renewed && new URL(reply.url).pathname === location.pathname) {
-      if (address.startsWith("/users/")) return leave(post);
-      const own = await askPage(post.querySelector(".when").href);
-      renewed = parse(await own.text()).getElementById(post.id);
-    }
-    showFollowed(page, button);
-    renewDates(page);
-    // A person who is now followed is no longer among the suggestions. Take the button from their own page, so that the
-    // follow can be undone.
-    const person = !post && !renewed && said && button.closest("li")?.querySelector("a");
-    if (person) {
-      const own = await askPage(person.href);
-      renewed = parse(await own.text()).getElementById(address);
-      renewed?.remove();
-      renewed?.append(...button.querySelectorAll(".unseen"));
-    }
-  } catch {
-    if (!underWay.has(address)) return;
-    button.ariaPressed = isSet;
-    postpone(address, button);
-    look();
-    return;
+const swap = (old, now) => old && now && old.replaceWith(document.adoptNode(now));
+
+// Takes only the parts that this button changes, because another one may still wait for its response. A toggle stays in
+// the page, so that it keeps the focus.
+const showChanged = (post, renewed, button) => {
+  const toggles = togglesOf(button);
+  for (const { id } of toggles) {
+    const [old, now] = [within(post, id), within(renewed, id)];
+    if (old && now) Object.assign(old, stateOf(now)).replaceChildren(...now.childNodes);
   }
+  const parts = isAnswer(button) ? [".event > p > [href$='#answers']"]
+    : toggles[0] ? [button.id.endsWith("/boost") && ".boosting", ".counts"]
+      : [button.closest(".poll") ? ".poll" : ".marks .menu"];
+  for (const part of parts.filter(Boolean)) swap(post.querySelector(part), renewed.querySelector(part));
+};
+
+// A person who is now followed is no longer among the suggestions. Take the button from their own page, so that the
+// follow can be undone.
+const ownButton = async (button, address) => {
+  const person = button.closest("li")?.querySelector("a");
+  const html = person && await askPage(person.href).then((reply) => reply.text()).catch(() => "");
+  const own = html && parse(html).getElementById(address);
+  if (!own) return null;
+  own.remove();
+  own.append(...button.querySelectorAll(".unseen"));
+  return own;
+};
+
+// Returns false if the response does not fit into the page.
+const showResult = async ({ reply, page }, post, button, address) => {
+  const said = page.querySelector(".told > *");
+  const renewed = page.getElementById(post ? post.id : address) || !post && said && await ownButton(button, address);
+  if (said && said !== renewed) told.replaceChildren(said);
+  // The button shows the new state, so only screen readers need the notice.
+  if (said && button.ariaPressed) said.className = "unseen";
+  showFollowed(page, button);
+  renewDates(page);
+  if (isAnswer(button)) swap(document.querySelector("#answers:not(:focus-within)"), page.getElementById("answers"));
   if (!renewed) {
-    plain.add(form);
-    form.requestSubmit(button);
-    return;
-  }
-  // A deleted post leaves a line with an Undo button.
-  if (renewed.matches(".notice")) {
+    const isDone = button.ariaPressed || (reply.redirected ? new URL(reply.url).pathname === location.pathname : said);
+    if (!post || !isDone) return false;
+    // The action succeeded, but the response does not have the post.
+    if (address.startsWith("/users/")) leave(post);
+    else if (address.endsWith("/delete")) post.remove();
+  } else if (renewed.matches(".notice")) {
+    // A deleted post leaves a line with an Undo button.
     post.replaceWith(renewed);
-    return renewed.focus();
-  }
-  const parts = post
-    ? [".marks", ".poll", ".counts", ".boosting"].map((part) => [post, renewed].map((one) => one.querySelector(part)))
-    : [[button, renewed].map((one) => one.closest(".person") || one)];
-  for (const [old, now] of parts) if (old && now) old.replaceWith(document.adoptNode(now));
+    renewed.focus();
+  } else if (post) showChanged(post, renewed, button);
+  else swap(...[button, renewed].map((one) => one.closest(".person") || one));
   tellTimes();
   // Restore the focus only if it was lost. The user may be typing in a field by now, and each letter would become a
   // shortcut.
   for (const place of [document.getElementById(button.id || address), post, told.firstChild]) {
     if (place && document.activeElement === document.body) place.focus({ preventScroll: true });
   }
+  return true;
+};
+
+document.addEventListener("submit", async (event) => {
+  const { target: form, submitter: button } = event;
+  const post = form.closest("article.post, li.event");
+  // Deleting the page's own post, or blocking its author, leaves the page. So these forms are sent as usual.
+  if (!button || plain.has(form) || !button.matches('[name=set]:not(.main [formaction$="/block"]), :is(.post .poll, li.event) button, .post:not(.main) [formaction$="/delete"]')) return;
+  event.preventDefault();
+  const address = button.getAttribute("formaction") || form.getAttribute("action");
+  const result = await sendButton(button, address, post);
+  if (!result || await showResult(result, post, button, address)) return;
+  plain.add(form);
+  form.requestSubmit(button);
 });

@@ -5,7 +5,7 @@ import { look } from "./lost.js";
 import { postsOf } from "./renew.js";
 import { listOf } from "./paging.js";
 import { drafts, place, written } from "./drafts.js";
-import { catchUp, chat, following, newestOf, showEnd } from "./chat.js";
+import { catchUp, chat, following, newestOf, showEnd, showResponse } from "./chat.js";
 
 // Shows a written message at once, and sends one after another until a server takes or refuses it. Each has a key of
 // its own, which makes it one message however often it arrives. Messages with files or a poll go through send.js.
@@ -93,7 +93,7 @@ const sendFirst = async () => {
   storeOutbox();
   for (let failures = 0; outbox.has(key); failures += 1) {
     if (Date.now() > entry.at + keyLifetime) return giveBack(say("No server answered in time. Check whether your message has arrived, and send it again."));
-    const { reply, page } = await attempt(key, entry.fields);
+    const { reply, page } = await showResponse(attempt(key, entry.fields));
     if (!outbox.has(key)) break;
     if (!isTemporary(reply)) {
       const address = reply.headers.get("Location");
