@@ -104,6 +104,7 @@ extension BlogIndex.State {
     package var groups: Groups { Groups(state: self) }
     package var hashtags: Hashtags { Hashtags(state: self) }
     package var homeTimeline: HomeTimeline { HomeTimeline(state: self) }
+    package var postCandidates: PostCandidates { PostCandidates(state: self) }
     package var listTimelines: ListTimelines { ListTimelines(state: self) }
     package var listings: Listings { Listings(state: self) }
     package var mentions: Mentions { Mentions(state: self) }

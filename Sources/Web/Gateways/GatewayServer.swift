@@ -84,7 +84,7 @@ package struct GatewayServer: Sendable {
     private let openRequests: OpenRequests
     private let microblog: Microblog
     private let streams: StreamDispatcher
-    private let pageStreams: PageStreams
+    private let heartbeats: PageHeartbeats
     private let push: PushDelivery
     private let previews: PreviewFetcher
     private let federation: FederationHTTP
@@ -113,7 +113,6 @@ package struct GatewayServer: Sendable {
         settings.exportBytes = configuration.memory.exportBytes
         microblog = Microblog(store: store, settings: settings)
         let caches = configuration.memory.caches
-        let appStreams = MastodonStreams(microblog: microblog, caches: caches)
         push = PushDelivery(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: configuration.outgoingHosts)),
             times: configuration.pushTimes, logger: logger, server: { await cluster.snapshot().server },
@@ -152,15 +151,15 @@ package struct GatewayServer: Sendable {
             microblog: microblog, cluster: cluster, positions: positions, limits: limits, webSessions: sessions,
             passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
             caches: caches)
-        pageStreams = parts.streams
-        streams = StreamDispatcher(view: microblog.view, recipients: [parts.streams, appStreams])
+        heartbeats = parts.heartbeats
         operations = OperationsRoutes(
             cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
             certificate: certificate)
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let apiParts = APIParts(
-            microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: appStreams,
+            microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests,
             heartbeat: configuration.heartbeat, caches: caches)
+        streams = StreamDispatcher(view: microblog.view, recipients: [parts.streams, apiParts.streams])
         var routes = Routes()
         for table in [
             tuples.routes, operations.routes, request.routes, WebPages.routes(parts), GroupPages.routes(parts),
@@ -300,11 +299,11 @@ package struct GatewayServer: Sendable {
     /// - Parameter onReady: called once with the port on which it listens.
     /// - Throws: `GatewayError` if it cannot listen.
     package func run(onReady: @escaping @Sendable (_ port: Int) async -> Void = { _ in }) async throws {
-        let deriving = Task { [microblog, streams, pageStreams, previews] in
+        let deriving = Task { [microblog, streams, heartbeats, previews] in
             async let looking: Void = lookWhetherCutOff()
             async let remembering: Void = rememberAddress()
             async let telling: Void = streams.run()
-            async let beating: Void = pageStreams.sendHeartbeats()
+            async let beating: Void = heartbeats.run()
             async let previewing: Void = microblog.view.awaitUpgrade() ? previews.run() : ()
             await microblog.run()
             await telling

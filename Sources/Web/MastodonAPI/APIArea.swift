@@ -19,5 +19,5 @@ extension APIPart {
     var openRequests: OpenRequests { parts.openRequests }
     var streams: MastodonStreams { parts.streams }
     var heartbeat: Duration { parts.heartbeat }
-    var sources: EntitySources { streams.sources }
+    var sources: EntitySources { parts.sources }
 }

@@ -8,20 +8,23 @@ package final class APIParts: Sendable {
     let limits: RequestLimits
     let passwords: PasswordGuard
     let openRequests: OpenRequests
-    let streams: MastodonStreams
+    /// Routes and streams render with these, so that they share one cache.
+    let sources: EntitySources
+    package let streams: MastodonStreams
     let heartbeat: Duration
     let cache: CallCache
     let avatars: AvatarCache
 
     package init(
         microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
-        streams: MastodonStreams, heartbeat: Duration, caches: CacheSizes
+        heartbeat: Duration, caches: CacheSizes
     ) {
         self.microblog = microblog
         self.limits = limits
         self.passwords = passwords
         self.openRequests = openRequests
-        self.streams = streams
+        sources = EntitySources(microblog: microblog, caches: caches)
+        streams = MastodonStreams(blog: ReadOnlyBlog(microblog), renderer: EventRenderer(sources: sources))
         self.heartbeat = heartbeat
         cache = CallCache(view: microblog.view, bytes: caches.responses)
         avatars = AvatarCache(bytes: caches.avatars)

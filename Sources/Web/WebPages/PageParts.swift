@@ -23,6 +23,7 @@ package final class PageParts: Sendable {
     let renderedPosts: RenderedPosts
     let pageCache: ResponseCache<CachedPage>
 
+    package var heartbeats: PageHeartbeats { PageHeartbeats(for: streams, heartbeat: tuples.heartbeat) }
     package var errorPages: ErrorPages { ErrorPages(parts: self) }
 
     package init(
@@ -37,7 +38,7 @@ package final class PageParts: Sendable {
         self.passwords = passwords
         self.tuples = tuples
         self.setupSecret = setupSecret
-        streams = PageStreams(microblog: microblog, heartbeat: tuples.heartbeat)
+        streams = PageStreams(blog: ReadOnlyBlog(microblog))
         renderedPosts = RenderedPosts(byteLimit: caches.renderedPosts)
         pageCache = ResponseCache(byteLimit: caches.responses)
     }

@@ -161,6 +161,27 @@ struct LivePageTests {
         }
     }
 
+    @Test("the heartbeats of many pages are spread over their period", .timed)
+    func spreadHeartbeats() async throws {
+        try await withPeople(heartbeat: .seconds(10)) { alice, _ in
+            let times = try await withThrowingTaskGroup(of: ContinuousClock.Instant.self) { group in
+                for _ in 0..<16 {
+                    let connection = try await open(alice.client, "/live", as: alice)
+                    group.addTask {
+                        // The first event has the numbers, and the first heartbeat may come early.
+                        for _ in 0..<3 { _ = try #require(await connection.read(until: "data: {")) }
+                        return .now
+                    }
+                }
+                var times: [ContinuousClock.Instant] = []
+                for try await time in group { times.append(time) }
+                return times
+            }
+            let crowds = times.map { start in times.count { $0 >= start && $0 < start + .milliseconds(100) } }
+            #expect(crowds.allSatisfy { $0 < 8 }, "\(crowds)")
+        }
+    }
+
     @Test("it ends when its reader is signed out")
     func signedOut() async throws {
         try await withPeople(heartbeat: .milliseconds(20)) { alice, _ in

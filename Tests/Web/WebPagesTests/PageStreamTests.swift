@@ -122,7 +122,7 @@ struct PageStreamTests {
             users.append(try #require(user))
         }
         let (ann, bob) = (users[0], users[1])
-        let streams = PageStreams(microblog: blog, heartbeat: .seconds(3_600))
+        let streams = PageStreams(blog: ReadOnlyBlog(blog))
         func open(_ list: LiveList?, as user: SignedInUser?) -> OpenPage {
             let page = OpenPage()
             _ = streams.pages.add(page, to: .init(list: list, reader: user?.reader))

@@ -161,7 +161,8 @@ package struct HomeTimeline {
     /// Whether a new post belongs on the user's home timeline in an app. The cost does not depend on how many users they follow.
     package func contains(_ id: TupleID, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
-        // Each post asks this for every open stream, so the usual answer must not copy the person.
+        // `PostCandidates` must name everybody who passes this guard. A post may ask this for every open stream, so a
+        // refusal must not copy the person.
         let number = state.people.number(of: name)
         guard
             number.map({ state.people.follows($0, author) || isIn(state.people[$0].topics, id) }) == true

@@ -374,6 +374,12 @@ extension TimelineService {
         }
     }
 
+    /// The people to whom a post or boost may come: see `PostCandidates`.
+    /// - Returns: nil if it may be anybody, or if there are more than `limit`.
+    package func candidates(for id: TupleID, by publisher: AccountName, upTo limit: Int) -> [AccountName]? {
+        index.read { $0.postCandidates.names(for: id, by: publisher, upTo: limit) }
+    }
+
     /// Whether a post would be on a user's home timeline.
     package func isAtHome(_ id: TupleID, by author: AccountName, for name: AccountName) -> Bool {
         index.read { $0.homeTimeline.contains(id, by: author, of: name) }

@@ -20,7 +20,7 @@ struct APIRoutes {
 
     init(parts: APIParts) {
         authorizer = Authorizer(parts: parts)
-        sources = parts.streams.sources
+        sources = parts.sources
         cache = parts.cache
     }
 

@@ -15,7 +15,7 @@ struct StreamSession: APIPart {
 
     private struct Followed {
         var place: MastodonStreams.Table.Place
-        /// Each stream costs time for each post, so it counts as an open request. The first one uses the connection's ticket, and has none here.
+        /// Each stream costs time for many posts, so it counts as an open request. The first one uses the connection's ticket, and has none here.
         var ticket: OpenRequests.Ticket?
     }
 
@@ -30,6 +30,9 @@ struct StreamSession: APIPart {
     func write() async throws {
         for await text in outlet.texts { try await socket.send(text) }
     }
+
+    /// Makes the texts of the client's personal events until it disconnects.
+    func makePersonalEvents() async { await PersonalEvents(parts: parts).run(for: outlet, in: call.context) }
 
     /// Reads the client's messages until it disconnects.
     /// - Parameter name: the stream that the address names.
@@ -68,10 +71,9 @@ struct StreamSession: APIPart {
             }
             let ticket: OpenRequests.Ticket? =
                 try following.isEmpty ? nil : openRequests.enter(.stream, for: call.context.caller.name)
+            let client = StreamClient(label: label, origin: call.entities.origin, knowsBlur: call.entities.knowsBlur)
             let place = streams.table.add(
-                .init(
-                    label: label, origin: call.entities.origin, knowsBlur: call.entities.knowsBlur, outlet: outlet),
-                to: .init(stream: stream, reader: call.reader))
+                .init(client: client, outlet: outlet), to: .init(stream: stream, reader: call.reader))
             following[label] = Followed(place: place, ticket: ticket)
         } catch {
             let refusal = error as? APIError ?? .malformed("\(error)")

@@ -44,9 +44,9 @@ struct StreamingRoutes: APIArea {
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
             let thump = Array(":thump\n".utf8)
             outlet.send(thump)
+            let client = StreamClient(origin: call.entities.origin, knowsBlur: call.entities.knowsBlur)
             let place = streams.table.add(
-                .init(origin: call.entities.origin, knowsBlur: call.entities.knowsBlur, outlet: outlet),
-                to: .init(stream: stream, reader: call.reader))
+                .init(client: client, outlet: outlet), to: .init(stream: stream, reader: call.reader))
             defer { streams.table.remove(place) }
             let beating = Task {
                 _ = try? await ticket.run(on: call.context.connection) { () async throws -> Void in
@@ -54,12 +54,14 @@ struct StreamingRoutes: APIArea {
                         // Heartbeats show clients and proxies that the stream is open.
                         try await Task.sleep(for: self.heartbeat)
                         guard await self.mayListen(call) else { return }
-                        outlet.send(thump)
+                        outlet.sendAhead(thump)
                     }
                 }
                 outlet.finish()
             }
             defer { beating.cancel() }
+            let making = Task { await PersonalEvents(parts: parts).run(for: outlet, in: call.context) }
+            defer { making.cancel() }
             for await text in outlet.texts { try await writer.write(text) }
         }
         return response
@@ -70,6 +72,9 @@ struct StreamingRoutes: APIArea {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
         return try call.context.webSocket { socket in
             let session = StreamSession(parts: parts, call: call, socket: socket)
+            // It is outside the group, because the end of the connection must not wait for a commit.
+            let making = Task { await session.makePersonalEvents() }
+            defer { making.cancel() }
             _ = try? await ticket.run(on: call.context.connection) {
                 await withThrowingTaskGroup(of: Void.self) { group in
                     group.addTask { await session.listen(beginningWith: name) }

@@ -6,7 +6,8 @@ package protocol StreamRecipient: Sendable {
     /// Whether no stream is open. It must be quick, and must not read the index.
     var isEmpty: Bool { get }
 
-    /// Passes a change to the streams that it concerns. It must not wait for a client.
+    /// Passes a change to the streams that it concerns. It must wait neither for a client nor for a write, so a
+    /// recipient holds only a `ReadOnlyBlog`. Each stream does its own slow work.
     func tell(_ change: BlogChange) async
 
     /// Ends all streams. Their clients connect again, and ask for the current state.
@@ -43,7 +44,11 @@ package struct StreamDispatcher: Sendable {
 
     /// A stream begins after the changes that came before it, so a server without streams need not wake for any.
     private func changesWhileListenedTo() -> BoundedStream<[BlogChange]> {
-        view.changes { [recipients] _ in recipients.contains { !$0.isEmpty } }
+        view.changes { [recipients] change in
+            // Streams store these numbers themselves. After a post to all members, their commits would fill the feed.
+            if case .fact(.record(let record), _) = change, record.kind == .notificationNumbers { return false }
+            return recipients.contains { !$0.isEmpty }
+        }
     }
 
     /// Lets other tasks run during a loop over many streams, because the dispatcher shares its threads with writes.

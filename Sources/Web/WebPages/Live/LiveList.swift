@@ -74,6 +74,14 @@ enum LiveList: Hashable, Sendable {
         }
     }
 
+    /// See `StreamAudience.hasStrangersPosts`. People outside an open group can read its page.
+    var hasStrangersPosts: Bool {
+        switch self {
+        case .home, .people, .messages: false
+        case .group, .timeline, .conversation: true
+        }
+    }
+
     /// Whether `countNewer` may count a new post or boost. It ignores the reader's filters.
     /// - Parameter author: the person who wrote or boosted the post.
     func contains(_ id: TupleID, by author: AccountName, for reader: Reader?, _ timelines: TimelineService) -> Bool {

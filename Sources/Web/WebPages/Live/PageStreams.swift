@@ -1,12 +1,8 @@
-import HTTPServer
 import Microblog
 import MicroblogHTTP
 import TupleSpace
 
 /// Decides which number of which open page a change makes stale. Each page's stream then counts that number again, with its reader's rights.
-///
-/// No change reports a filter that expires, an unfollow, or a session that ends on another device. So each page also counts everything again once in a
-/// period of heartbeats.
 package final class PageStreams: StreamRecipient {
     struct Audience: StreamAudience {
         /// Nil for a page without a list of posts.
@@ -15,35 +11,13 @@ package final class PageStreams: StreamRecipient {
         var reader: Reader?
 
         var member: AccountName? { reader.name }
+        var hasStrangersPosts: Bool { reader == nil || list?.hasStrangersPosts == true }
     }
 
     let pages = StreamTable<Audience, OpenPage>()
-    private let microblog: Microblog
-    private let heartbeat: Duration
+    private let blog: ReadOnlyBlog
 
-    init(microblog: Microblog, heartbeat: Duration) {
-        self.microblog = microblog
-        self.heartbeat = heartbeat
-    }
-
-    /// Runs until the task is cancelled.
-    package func sendHeartbeats() async {
-        let beats = UInt64(GatewayLimits.pageBeats)
-        var beat: UInt64 = 0
-        // The sleep throws only if the task is cancelled, which ends the loop.
-        while (try? await Task.sleep(for: heartbeat / GatewayLimits.pageBeats)) != nil {
-            beat = (beat + 1) % beats
-            for (number, page) in pages.all.values.joined() {
-                page.add { work in
-                    work.needsHeartbeat = true
-                    // The pages take turns, so that no beat has all the work.
-                    guard number % beats == beat else { return }
-                    work.stale = LiveNumbers.all
-                    work.needsSessionCheck = true
-                }
-            }
-        }
-    }
+    init(blog: ReadOnlyBlog) { self.blog = blog }
 
     package var isEmpty: Bool { pages.isEmpty }
 
@@ -58,7 +32,8 @@ package final class PageStreams: StreamRecipient {
             // A reply reads the mention that it answers.
             markStale([.notifications], of: post.user)
         case .removed(_, let author, let readers):
-            for (audience, pages) in pages.all where audience.member.map(readers.contains) ?? (readers == .everybody) {
+            for (audience, pages) in pages.candidates(among: readers)
+            where audience.member.map(readers.contains) ?? (readers == .everybody) {
                 for page in pages.values { page.add { $0.lowered.formUnion(Self.aboutPosts) } }
             }
             // The post that a deleted reply answered is unread again.
@@ -82,9 +57,8 @@ package final class PageStreams: StreamRecipient {
             markStale([.notifications], of: name)
         // A program may write a reply's fact after its post.
         case .reply(let name, let post, _, _):
-            for (audience, pages) in pages.all {
-                guard let list = audience.list, case .conversation = list,
-                    list.contains(post, by: name, for: audience.reader, microblog.timelines)
+            for (audience, pages) in pages.listeners(among: [AccountName]()) {
+                guard let list = audience.list, case .conversation = list, has(list, post, by: name, for: audience)
                 else { continue }
                 for page in pages.values { page.markStale([.posts]) }
             }
@@ -108,21 +82,25 @@ package final class PageStreams: StreamRecipient {
 
     /// Handles a new post or boost.
     private func tell(of id: TupleID, by author: AccountName, isDirect: Bool = false) async {
-        let all = pages.all
-        guard !all.isEmpty else { return }
-        let (timelines, groups) = (microblog.timelines, microblog.notifications.groups)
-        let isInGroup = groups.isInGroup(id)
+        guard !pages.isEmpty else { return }
+        let isInGroup = blog.ask { $0.notifications.groups.isInGroup(id) }
         var pace = StreamDispatcher.Pace()
-        for (audience, pages) in all {
+        for (audience, pages) in pages.candidates(for: id, by: author, in: blog) {
             var stale = LiveNumbers.Kinds()
-            if audience.list?.contains(id, by: author, for: audience.reader, timelines) == true { stale.insert(.posts) }
-            if isInGroup, let name = audience.member, groups.isNews(id, to: name) { stale.insert(.groups) }
-            if isDirect, LiveList.messages(nil).contains(id, by: author, for: audience.reader, timelines) {
+            if let list = audience.list, has(list, id, by: author, for: audience) { stale.insert(.posts) }
+            if isInGroup, let name = audience.member, blog.ask({ $0.notifications.groups.isNews(id, to: name) }) {
+                stale.insert(.groups)
+            }
+            if isDirect, has(.messages(nil), id, by: author, for: audience) {
                 stale.formUnion([.messages, .notifications])
             }
             if !stale.isEmpty { for page in pages.values { page.markStale(stale) } }
             await pace.step()
         }
+    }
+
+    private func has(_ list: LiveList, _ id: TupleID, by author: AccountName, for audience: Audience) -> Bool {
+        blog.ask { list.contains(id, by: author, for: audience.reader, $0.timelines) }
     }
 
     private func markStale(_ kinds: LiveNumbers.Kinds, of name: AccountName) {

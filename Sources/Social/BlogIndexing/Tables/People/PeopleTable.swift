@@ -7,6 +7,7 @@ import TupleSpace
 ///
 /// - A number is valid until the server stops. It outlasts a restart only if a stored row uses it: see `PersonNames`.
 /// - `Person.following` is the inverse of `FollowerTable`, and `Person.followed` has the numbers of those names.
+///   `Person.topics` is the inverse of `TopicFollowerTable`.
 /// - A person's stored lists and counts equal those in `PersonTables`. Notifications are copied there before a save.
 ///
 /// A person is large, so a question about one field has a method that copies nothing else. For an unknown name, these
@@ -19,6 +20,7 @@ package final class PeopleTable: IndexTable {
     private let stored: PersonTables
     private let followers: FollowerTable
     private let repeated: RepeatedFacts
+    let topicFollowers = TopicFollowerTable()
 
     init(names: PersonNames, stored: PersonTables, followers: FollowerTable, repeated: RepeatedFacts) {
         self.names = names
@@ -169,6 +171,7 @@ package final class PeopleTable: IndexTable {
         let (key, former) = (RepeatedFacts.Key(.topic, by: names[person], topic), self[person].topics[topic])
         guard !isPresent || self[person].topics.count < BlogLimits.followedTopics || former != nil else { return }
         rows[person.index].topics[topic] = repeated.change(key, id, isPresent: isPresent, former: former)
+        topicFollowers.set(follower: name(of: person), of: topic, isPresent: self[person].topics[topic] != nil)
     }
 
     func change(blockedHost host: String, _ id: TupleID, by person: PersonID, isPresent: Bool) {
