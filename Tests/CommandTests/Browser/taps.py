@@ -120,7 +120,11 @@ def plan_an_event(page):
 
 
 def answer(page, event):
-    for path, choice, shown in (("/latest", "Coming", "1 coming"), ("/events", "Maybe", "0 coming"), (f"/events/{event}", "Coming", "1 coming")):
+    for path, choice, shown in (
+        ("/latest", "Coming", "1 coming"),
+        ("/events", "Maybe", "0 coming"),
+        (f"/events/{event}", "Coming", "1 coming"),
+    ):
         page.goto(path)
         chosen = page.get_by_role("button", name=re.compile(f"^\\W*{choice}"))
         with slow_line(page):

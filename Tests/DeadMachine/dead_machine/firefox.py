@@ -50,11 +50,10 @@ class Firefox:
 
 
 @contextmanager
-def open_page(has_script: bool = True) -> Iterator[Firefox]:
+def open_page() -> Iterator[Firefox]:
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as profile:
         # The preferences for automation would change how Firefox connects.
-        preferences = {"remote.prefs.recommended": False, "marionette.port": 0, "javascript.enabled": has_script}
-        Path(profile, "user.js").write_text("".join(f'user_pref("{name}", {json.dumps(value)});\n' for name, value in preferences.items()))
+        Path(profile, "user.js").write_text('user_pref("remote.prefs.recommended", false);\nuser_pref("marionette.port", 0);\n')
         command = ["firefox-esr", "--headless", "--marionette", "--profile", profile, "about:blank"]
         with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
             try:
@@ -69,10 +68,10 @@ def open_page(has_script: bool = True) -> Iterator[Firefox]:
 
 
 @contextmanager
-def page_of_dead_machine(site: Site, reading: float, has_script: bool = True) -> Iterator[Firefox]:
+def page_of_dead_machine(site: Site, reading: float) -> Iterator[Firefox]:
     """reading: the seconds between the last click and the machine's death."""
-    with open_page(has_script) as firefox:
-        assert not has_script or firefox.evaluate(WORKER_IS_READY), "the page has installed no service worker"
+    with open_page() as firefox:
+        assert firefox.evaluate(WORKER_IS_READY), "the page has installed no service worker"
         firefox.click("/")
         wait_until(site.connections, "Firefox is connected to the victim", 5)
         time.sleep(reading)
@@ -80,8 +79,8 @@ def page_of_dead_machine(site: Site, reading: float, has_script: bool = True) ->
         yield firefox
 
 
-def click(site: Site, reading: float, has_script: bool = True) -> float:
-    with page_of_dead_machine(site, reading, has_script) as firefox:
+def click(site: Site, reading: float) -> float:
+    with page_of_dead_machine(site, reading) as firefox:
         return firefox.click("/about")
 
 

@@ -34,11 +34,11 @@ CASES = [
     Case("Chromium: post", 10, partial(chromium.post, loses_answer=False)),
     Case("Chromium: post whose answer is lost", 10, partial(chromium.post, loses_answer=True)),
     Case("Chromium: live updates", 10, chromium.hear_news),
-    # Firefox itself waits 5.25 s for a silent address before it tries the next one.
+    # Firefox itself waits 5.25 s for a silent address before it tries the next one. Without JavaScript it may wait for minutes,
+    # although it has no open connection. No server can change that, so there is no such case.
     Case("Firefox: click after reading", 10, partial(firefox.click, reading=4)),
     Case("Firefox: click right after a click", 10, partial(firefox.click, reading=0)),
     Case("Firefox: form after reading", 10, firefox.form_after_reading),
-    Case("Firefox, no JavaScript: click after reading", 10, partial(firefox.click, reading=4, has_script=False)),
     *(
         Case(f"{language} package: {state}", 5, partial(programs.package, language=language, is_connected=state == "connected"))
         for language in programs.COMMANDS
