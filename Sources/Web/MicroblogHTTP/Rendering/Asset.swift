@@ -35,6 +35,7 @@ package struct Asset: Sendable {
     /// The script and the stylesheet of a conversation.
     package static let chatScript = Asset("chat.js", "text/javascript; charset=utf-8", PageScript.chat)
     package static let chatStyle = stylesheet("chat.css")
+    package static let settingsScript = Asset("settings.js", "text/javascript; charset=utf-8", PageScript.settings)
     /// The script with which an installed app opens a PDF.
     package static let fileScript = Asset("files.js", "text/javascript; charset=utf-8", PageScript.files)
     /// The script of the forms that add or use a passkey.
@@ -68,7 +69,7 @@ package struct Asset: Sendable {
         .replacing("url(menu.svg)", with: "url(\(menuIcons.url))")
     package static let all = [
         styleFile, clubStyleFile, agendaStyle, chatStyle, script, composerScript, chatScript, fileScript, pushScript,
-        passkeyScript, zoneScript, bird, manifest, icon, smallIcon, thumbnail, menuIcons,
+        settingsScript, passkeyScript, zoneScript, bird, manifest, icon, smallIcon, thumbnail, menuIcons,
     ]
 
     private static func stylesheet(_ name: String) -> Asset {

@@ -10,7 +10,7 @@ package enum PageScript {
         "position", "strip", "live",
         "pictures", "drafts",
         "compose", "elsewhere",
-        "presses", "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts", "frame",
+        "presses", "marks", "gallery", "keys", "copy", "once", "previews", "posts", "frame",
     ]
 
     /// The modules of the post form. They may import those of the page, too.
@@ -21,12 +21,19 @@ package enum PageScript {
     /// The modules of a conversation. They may import those of the page, too.
     package static let chatModules = ["chat", "outbox"]
 
+    /// The modules of settings, staff pages and forms on a page of their own. They may import those of the page, too.
+    private static let settingsModules = ["cluster", "accent", "signup"]
+
     static let bytes = file(of: modules, after: "window.starling={\(shared)};\(loadingOfFiles)")
     /// Each form on a page names this script, but it must run only once.
     static let composer = file(
         of: composerModules,
         before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;\(scriptedStyle)")
     static let chat = file(of: chatModules, before: "const{\(shared)}=starling;")
+    /// A page may name this script twice.
+    static let settings = file(
+        of: settingsModules,
+        before: "if(starling.hasSettings)return;starling.hasSettings=true;const{\(shared)}=starling;")
     /// Opens PDFs in an app on the Home Screen.
     static let files = file(of: ["files"], before: "const{\(shared)}=starling;")
     static let push = file(of: ["push"])
@@ -47,9 +54,9 @@ package enum PageScript {
             "{const[sheet]=document.styleSheets;sheet.insertRule(\(JSON.string("@media all{\(rules)}").text),sheet.cssRules.length)}"
     }
 
-    /// The names that the modules of the post form and of conversations import from those of the page, with commas.
+    /// The names that the modules of the other scripts import from those of the page, with commas.
     private static let shared: String = {
-        let imports = (composerModules + chatModules + ["files"]).flatMap {
+        let imports = (composerModules + chatModules + settingsModules + ["files"]).flatMap {
             lines(of: $0).prefix { $0.hasPrefix("import ") }
         }
         let names = imports.filter { line in modules.contains { line.hasSuffix("/\($0).js\";") } }
@@ -70,7 +77,9 @@ package enum PageScript {
     /// Signs that can lose their spaces outside of strings.
     private static let signs = [
         " => ", " = ", " === ", " !== ", " && ", " || ", " ?? ", " ? ", " : ", " + ", " - ", " < ", " > ", ", ", ": ",
-        "; ", "{ ", " }", ") {", "if (", "for (",
+        "; ", "{ ", " }", ") {", "if (", "for (", "while (", "async (", "try {", "} catch {", "} else", "const [",
+        "const {",
+        " ||= ", " += ", " >= ", " <= ",
     ].map { sign in (spaced: sign, packed: sign.filter { $0 != " " }) }
 
     private static func body(of module: String) -> String {
@@ -80,7 +89,7 @@ package enum PageScript {
             // After these signs, a line break means nothing.
             let end = line.hasSuffix("{") || line.hasSuffix(";") || line.hasSuffix(",") ? "" : "\n"
             return packed(line.hasPrefix("export ") ? line.dropFirst("export ".count) : line) + end
-        }.joined()
+        }.joined().replacingBytes(of: ";}", with: "}")
     }
 
     /// Every second part between quotes is a string, unless the line has a single quote in a regular expression. Such a line stays as it is.

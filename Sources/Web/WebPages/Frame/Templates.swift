@@ -71,6 +71,7 @@ final class Templates: Sendable {
         case "composer style": HTML(trusted: Asset.composerStyle)
         case "composer": script(.composerScript, in: language)
         case "chat": script(.chatScript, in: language)
+        case "settings": script(.settingsScript, in: language)
         case "agenda style": HTML(text: Asset.agendaStyle.url)
         case "chat style": HTML(text: Asset.chatStyle.url)
         case "settings style": HTML(trusted: PageStyle.settings)

@@ -1,9 +1,11 @@
-import { make, parse, say } from "./texts.js";
+import { learnTexts, make, parse, say } from "./texts.js";
 import { listen } from "./live.js";
 import { look } from "./lost.js";
 import { delay } from "./retries.js";
 import { askPage } from "./renew.js";
 import { tellTimes } from "./times.js";
+
+learnTexts(document.currentScript);
 
 // Shows the events of a space in the tuplespace, the newest first.
 const events = document.querySelector("[data-events]");

@@ -1,4 +1,4 @@
-import { all, make, parse } from "./texts.js";
+import { all, make } from "./texts.js";
 
 // Draws a bitmap on a canvas whose longer side is at most `side`.
 export const paint = (bitmap, side) => {
@@ -45,11 +45,3 @@ for (const input of all(".portrait input[type=file]")) {
     } catch { /* no picture that this browser knows: the server says so */ }
   });
 }
-
-// So does a chosen colour in the samples. Only the server knows the themes that follow from it.
-document.getElementById("accent")?.addEventListener("change", async ({ target }) => {
-  const colour = target.value;
-  const page = parse(await (await fetch(`/admin/appearance?accent=${encodeURIComponent(colour)}`)).text());
-  const [samples] = all(".samples", page);
-  if (samples && colour === target.value) all(".samples")[0].replaceWith(samples);
-});
