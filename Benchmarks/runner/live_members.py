@@ -42,6 +42,8 @@ class Member:
         lines = [f"{'GET' if body is None else 'POST'} {path} HTTP/1.1", f"Host: 127.0.0.1:{self.port}", "Accept-Encoding: gzip"]
         if not path.startswith(("/api/", "/v1/")):
             lines += [f"Cookie: {self.cookie}", "Accept: text/html", "Sec-Fetch-Site: same-origin"]
+            # The page's script asks only for the changed post. Earlier releases still redirect to the whole page.
+            lines += ["Prefer: return=minimal"] if path.endswith("/favourite") else []
         elif self.key:
             lines.append(f"Authorization: Bearer {self.key}")
         if body is not None:
