@@ -40,10 +40,15 @@ struct ProgramAccessCommandTests {
             #expect(try await codes(member) == [0, 0, 0])
             #expect(try await !cluster.run(["admin", "token", "list"]).output.contains("program"))
 
+            let policy = #"{"write":"signed-in","read":"signed-in","take":"signed-in","administer":"signed-in"}"#
+            #expect(try await cluster.run(["admin", "policy", "set", "--default", policy]).code == 0)
             for _ in 0..<2 {
                 let closed = try await cluster.run(["admin", "policy", "close"])
                 #expect(closed.output.hasSuffix("programs with a token: bob, shop-worker\n"), "\(closed)")
             }
+            let opened = try await cluster.run(
+                ["admin", "policy", "set", "locks", "{}"], environment: ["STARLING_TOKEN": member])
+            #expect(opened.code == 4, "\(opened)")
             let moderator = try await key("mo", "--role", "moderator")
             for refused in [member, moderator] { #expect(try await codes(refused) == [4, 4, 4]) }
             for allowed in [admin, program, ofMember, try await token("new-worker")] {

@@ -15,7 +15,8 @@ struct ClosingTests {
         func wait() async throws { try await eventually("the flag") { isSet } }
     }
 
-    private let (begun, mayEnd) = (Flag(), Flag())
+    private let begun = Flag()
+    private let mayEnd = Flag()
 
     /// Gives the body the client to close, a queue of another client, and the id of its job, which has one attempt.
     private func withJob(_ body: (StarlingClient, Queue, TupleID) async throws -> Void) async throws {

@@ -51,6 +51,28 @@ struct ProgramAccessTests {
         }
     }
 
+    @Test("an admin's stream of a queue's jobs ends with the role", .timeLimit(.minutes(5)))
+    func demotion() async throws {
+        try await withServer(store: store, heartbeat: .milliseconds(20)) { client in
+            let (alice, bob) = (try await setUp("members", client), TestBrowser(client, "bob"))
+            try await bob.signUp(invitedBy: alice)
+            func giveBob(_ role: String) async throws {
+                let fields = [("role", role), ("password", TestBrowser.password), ("token", try await alice.token())]
+                let reply = try await alice.send("/admin/users/bob", fields)
+                try #require(reply.status == 200, "\(reply.body)")
+            }
+            try await giveBob("admin")
+            let stream = try await client.connect()
+            try await stream.send(
+                RawClient.head("GET", "/spaces/mails%20jobs/events", headers: ["Cookie": bob.cookie], body: nil))
+            _ = try #require(await stream.read(until: ": starling\n\n"))
+            _ = try await store.acting(as: .operator).perform(JobRequest(.add, queue: "mails", ["job": "receipt 17"]))
+            _ = try #require(await stream.read(until: "receipt 17"))
+            try await giveBob("user")
+            _ = try #require(await stream.read(until: "\r\n0\r\n\r\n"))
+        }
+    }
+
     @Test("a default policy that an operator has chosen stays as it is")
     func ownPolicy() async throws {
         let (admin, policy) = (store.acting(as: .operator), Policy(write: .signedIn, take: .signedIn))

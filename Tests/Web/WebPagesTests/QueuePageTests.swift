@@ -36,7 +36,9 @@ struct QueuePageTests {
             let jobs = try await program.readAll(
                 Template([.any, .any, .any, .any]), from: "photos jobs", page: Page(limit: 10))
             #expect(jobs.tuples.map { $0.tuple.fields[1] } == ["fox.png"])
-            #expect(try await alice.send("\(path)/7/retry", form).status == 422)
+            let refused = try await alice.send("\(path)/7/retry", form + [("list", "later")])
+            let current = refused.page.root.all("a").filter { $0["aria-current"] != nil }.map(\.text)
+            #expect(refused.status == 422 && current.contains("Later"), "\(current)")
         }
     }
 
@@ -113,6 +115,16 @@ struct QueuePageTests {
             #expect(try await status() == "quorum degraded: Waiting")
             _ = try await store.perform(JobRequest(.clear, queue: "photos"))
             #expect(try await status() == "quorum : Open")
+            for job in ["dog", "fox"] {
+                _ = try await store.perform(JobRequest(.add, queue: "photos", ["job": .string(job)]))
+            }
+            let opened = try await client.json("/v1/sessions", #"{"timeout":600}"#).body
+            let session = String(try #require(opened.firstMatch(of: /"session":"([^"]+)"/)).1)
+            let headers = ["Starling-Session": session, "Starling-Sequence": "1"]
+            _ = try await client.json("/v1/queues/photos/take", #"{"worker":"oak 1"}"#, headers: headers)
+            #expect(try await status() == "quorum : Open")
+            _ = try await store.perform(JobRequest(.stopping, queue: "photos", ["worker": "oak 1"]))
+            #expect(try await status() == "quorum degraded: Waiting")
         }
     }
 

@@ -35,7 +35,8 @@ package struct ProgramAccess: BlogService {
         // The roles come first, so that no running program is refused.
         _ = try await assignRoles()
         var policy = try await admin.policy(of: nil).policy ?? Policy()
-        for right in [\Policy.write, \.read, \.take] {
+        // A member who may set a space's policy could open it again.
+        for right in [\Policy.write, \.read, \.take] + (policy.administer == .nobody ? [] : [\.administer]) {
             let others = policy[keyPath: right].clauses.filter { $0 != [.signedIn] && $0 != Self.clause }
             policy[keyPath: right] = Rule(others + [Self.clause])
         }
@@ -52,7 +53,12 @@ package struct ProgramAccess: BlogService {
         let keys = Set(sessions.compactMap { SessionRecord($0)?.digest })
         for token in tokens where token.roles.contains(Self.role) == keys.contains(token.digest) {
             let roles = keys.contains(token.digest) ? token.roles.filter { $0 != Self.role } : token.roles + [Self.role]
-            _ = try await admin.setToken(TokenRecord(digest: token.digest, user: token.user, roles: roles))
+            let changed = TokenRecord(digest: token.digest, user: token.user, roles: roles)
+            if let problem = changed.problem() {
+                throw Failure(
+                    .malformed, "the token \(token.digest) of \(token.user) cannot get another role: \(problem)")
+            }
+            _ = try await admin.setToken(changed)
         }
         return Set(tokens.filter { !keys.contains($0.digest) }.map(\.user)).sorted()
     }

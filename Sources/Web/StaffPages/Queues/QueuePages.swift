@@ -36,9 +36,10 @@ struct QueuePages: PageArea {
             _ change: @escaping @Sendable (QueueActions, TupleID, Language) async throws -> String?
         ) {
             routes.on(.post, "\(path)/:queue/\(pattern)") { context in
-                let queue = context.parameter("queue")
+                let (queue, form) = (context.parameter("queue"), try await Parameters.read(context))
+                let query = ["list": form["list"], "from": form["from"]].compactMapValues { $0 }
                 return try await forms.answer(
-                    context, needs: .admin, showing: { try await queuePage(queue, [:], $0, $1, $2) }
+                    context, form, needs: .admin, showing: { try await queuePage(queue, query, $0, $1, $2) }
                 ) { user, _ in
                     let say = context.language
                     let id = pattern.hasPrefix(":id") ? UInt64(context.parameter("id")) ?? 0 : 0
@@ -101,8 +102,7 @@ struct QueuePages: PageArea {
         for name in try await QueueActions.names(in: store.acting(as: .operator)) {
             let actions = await actions(name, user)
             do throws(Failure) {
-                let overview = try await actions.overview()
-                queues.append(QueueCounts(overview, workers: try await actions.workers().count, viewer.say))
+                queues.append(QueueCounts(try await QueueActivity(actions), viewer.say))
             } catch {
                 // Leave out the queues that the viewer may not read.
                 guard error.code == .notAllowed else { throw error }
@@ -120,7 +120,8 @@ struct QueuePages: PageArea {
         _ queue: String, _ query: [String: String], _ viewer: Viewer, _ user: SignedInUser?, _ outcome: FormOutcome
     ) async throws -> Response {
         let (say, path, actions) = (viewer.say, Self.path(of: queue) ?? "", await actions(queue, user))
-        let (overview, workers) = (try await actions.overview(), try await actions.workers())
+        let activity = try await QueueActivity(actions)
+        let (overview, workers) = (activity.overview, activity.workers)
         guard let list = query["list"].map({ QueueList(rawValue: $0) }) ?? QueueList(mostUrgentOf: overview) else {
             throw APIError.malformed("'list' is one of \(QueueList.allCases.map(\.rawValue))")
         }
@@ -136,8 +137,8 @@ struct QueuePages: PageArea {
         let view = QueueView(
             frame: await frames.frame(queue, at: path, viewer), tabs: adminTabs.tabs(.queues, viewer),
             problem: outcome.problem, isAdmin: user != nil, path: path, address: address(list, from: start),
-            status: .init(overview, workers: workers.count, say),
-            counts: QueueCounts(overview, workers: workers.count, say), workers: workers.map { .init($0, say) },
+            list: list.rawValue, start: start?.description, status: activity.status(say),
+            counts: QueueCounts(activity, say), workers: workers.map { .init($0, say) },
             hasWorkers: !workers.isEmpty, unfoldsWorkers: workers.count <= QueueView.unfoldedWorkers,
             lists: QueueList.allCases.map { PageTab(url: address($0), label: $0.label(say), isCurrent: $0 == list) },
             entries: part.entries, isEmpty: part.entries.isEmpty && !part.isCut, isCut: part.isCut,

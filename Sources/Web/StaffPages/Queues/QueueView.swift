@@ -5,30 +5,6 @@ import WebPages
 
 /// The page of one queue.
 struct QueueView: FramedView {
-    struct Status: Encodable, Sendable {
-        /// The class of the box; empty if all is well.
-        var style = ""
-        var heading: String
-        var text: String
-
-        /// A worker's report outlives it by a minute. So while jobs wait, only a running job shows that somebody works.
-        init(_ queue: QueueOverview, workers: Int, _ say: Language) {
-            let hasWork = queue.waiting + queue.dueSchedules > 0
-            if queue.isPaused {
-                (style, heading) = ("degraded", say("Paused"))
-                text = say("Workers take no jobs until you resume the queue.")
-            } else if queue.running == 0, workers == 0 {
-                (style, heading) = (hasWork ? "lost" : "degraded", say("No worker"))
-                text = say("No worker has reported in the last minute. Jobs wait until one starts.")
-            } else if queue.running == 0, queue.waiting > 0 {
-                (style, heading) = ("degraded", say("Waiting"))
-                text = say("Jobs are waiting, but no worker is running one right now.")
-            } else {
-                (heading, text) = (say("Open"), say("Workers take jobs as they come."))
-            }
-        }
-    }
-
     struct Worker: Encodable, Sendable {
         var name: String
         var state: String
@@ -84,7 +60,10 @@ struct QueueView: FramedView {
     var path: String
     /// This page of this list, to which the buttons lead back.
     var address: String
-    var status: Status
+    /// The parts of that address, for a button that fails.
+    var list: String
+    var start: String?
+    var status: QueueActivity.Status
     var counts: QueueCounts
     var workers: [Worker]
     var hasWorkers: Bool

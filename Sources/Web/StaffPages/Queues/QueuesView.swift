@@ -26,16 +26,16 @@ struct QueueCounts: Encodable, Sendable {
     var warning: String?
     var isPaused: Bool
 
-    init(_ queue: QueueOverview, workers: Int, _ say: Language) {
+    init(_ activity: QueueActivity, _ say: Language) {
+        let queue = activity.overview
         name = queue.name
         url = QueuePages.path(of: queue.name)
         waiting = say.number(Int(clamping: queue.waiting))
         running = say.number(queue.running)
         later = say.number(queue.later)
         failed = say.number(Int(clamping: queue.failed))
-        workerCount = say.number(workers)
+        workerCount = say.number(activity.workers.count)
         isPaused = queue.isPaused
-        let status = QueueView.Status(queue, workers: workers, say)
-        warning = queue.isPaused || status.style == "lost" ? status.heading : nil
+        warning = activity.needsAttention ? activity.status(say).heading : nil
     }
 }
