@@ -53,7 +53,7 @@ struct PostCandidateTests {
                 try await blog.relationships.relate(other, .follow, true, as: user)
                 if let list = lists[user.name] { try await blog.relationships.add([other], toList: list, as: user) }
             case 3, 4, 5: try await blog.relationships.follow(topic: topic, isSet, as: user)
-            case 6: try await blog.groups.add(["@\(other)"], to: group, by: .user(site.alice))
+            case 6: try await blog.groups.add([AccountName("@\(other)")], to: group, by: .user(site.alice))
             case 7: try await blog.groups.remove(other, from: group, by: .user(site.alice))
             case 8: try await blog.relationships.relate(other, isSet ? .mute : .block, isRare, as: user)
             case 9: if user.name != site.alice.name { try await blog.groups.leave(.everybody, as: user) }
