@@ -1,3 +1,4 @@
+import Foundation
 import TestPlan
 import Testing
 
@@ -46,8 +47,10 @@ struct ProgramAccessCommandTests {
                 let closed = try await cluster.run(["admin", "policy", "close"])
                 #expect(closed.output.hasSuffix("programs with a token: bob, shop-worker\n"), "\(closed)")
             }
-            let opened = try await cluster.run(
-                ["admin", "policy", "set", "locks", "{}"], environment: ["STARLING_TOKEN": member])
+            // Only a flag has precedence over the tests' operator file.
+            let file = "\(cluster.directory.path)/member.token"
+            try member.write(toFile: file, atomically: false, encoding: .utf8)
+            let opened = try await cluster.run(["admin", "policy", "set", "locks", "{}", "--token-file", file])
             #expect(opened.code == 4, "\(opened)")
             let moderator = try await key("mo", "--role", "moderator")
             for refused in [member, moderator] { #expect(try await codes(refused) == [4, 4, 4]) }
