@@ -12,6 +12,7 @@ struct JobEnding: JobRule {
         guard let job = try job(ofTicket: arguments.id("ticket")) else { return .reply(.lost) }
         try queue.remove(job.tuple)
         let successor = job.successor(with: result)
+        // Old logs have steps without a result, and must replay as they did. Senders now add the empty result.
         if steps == nil || arguments.has("result") {
             guard try queue.resultTuple(under: job.resultID) == nil else { return .reply(.duplicate) }
             let (lease, chains) = (job.keep ?? keep ?? JobLimits.week, JobChains(queue: queue))
