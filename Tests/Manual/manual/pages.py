@@ -17,6 +17,7 @@ MANUAL = (
     "docs/lab-scripts.md",
     "docs/tutorials",
     "docs/people",
+    "docs/reference",
     "docs/administration",
     "docs/programming",
 )

@@ -7,11 +7,11 @@ import TupleSpace
 
 @testable import TestGateway
 
-/// The table of boosts in docs/people/audience-rules.md, cell by cell.
+/// The table of boosts in docs/reference/audience-rules.md, cell by cell.
 @Suite("Who sees a boost")
 struct WhoSeesBoostsTests {
     private static func table() throws -> [(path: String, cells: [String])] {
-        let page = try String(contentsOf: Repository.url("docs/people/audience-rules.md"), encoding: .utf8)
+        let page = try String(contentsOf: Repository.url("docs/reference/audience-rules.md"), encoding: .utf8)
         let sections = page.components(separatedBy: "\n## ").filter { $0.hasPrefix("Boosts\n") }
         let lines = sections.flatMap { $0.components(separatedBy: "\n") }.filter { $0.hasPrefix("| `") }
         return lines.map { line in

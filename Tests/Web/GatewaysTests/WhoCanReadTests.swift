@@ -6,7 +6,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-/// The tables of docs/people/audience-rules.md, cell by cell.
+/// The tables of docs/reference/audience-rules.md, cell by cell.
 @Suite("Who can read what")
 struct WhoCanReadTests {
     private struct Row {
@@ -16,7 +16,7 @@ struct WhoCanReadTests {
 
     /// The rows of the table whose second column has this title.
     private static func table(_ second: String) throws -> [Row] {
-        let file = Repository.url("docs/people/audience-rules.md")
+        let file = Repository.url("docs/reference/audience-rules.md")
         let lines = try String(contentsOf: file, encoding: .utf8).split(
             separator: "\n", omittingEmptySubsequences: false)
         let rows = lines.map { line in
