@@ -131,9 +131,9 @@ struct RecordTests {
 
     private func text(_ count: RecordLimits.Count) -> String {
         switch count {
-        case .perOwner(let limit): "\(limit) per owner"
-        case .perPost(let limit): "\(limit) per owner and post"
-        case .share: "share"
+        case .perOwner(let limit): "\(limit)"
+        case .perPost(let limit): "\(limit) per post"
+        case .share: "quota"
         case .one: "1"
         case .onePer(let thing): "1 per \(thing)"
         case .atMost(let limit, let thing): "\(limit) per \(thing)"
