@@ -141,7 +141,7 @@ def check_change_of_way(internet: Internet, machines: list[Machine]) -> None:
         machine.run("! systemctl is-active starling-dns starling-dns-update.timer")
     enter_records(internet, machines[0])
     for machine in machines:
-        expect(machine, "starling setup --yes --no-failover", f"will stop taking {FLOATING}")
+        expect(machine, "starling setup --yes --no-failover", f"will give up the floating address {FLOATING}")
         machine.run(f"! ip address | grep -F {FLOATING}/")
     expect(machines[0], "starling setup --yes --dns-failover", "Do the same on the machines of b and d")
     internet.expect(f"@{machines[0].address} {NAME} TXT", {'"mine"'})

@@ -47,7 +47,8 @@ struct ProviderSetCommand: AsyncParsableCommand {
     @Flag(help: "Turn passwords, passkeys, mailed links and sign-ups off.")
     var only = false
 
-    @Option(help: ArgumentHelp("Pause an account so many days after its last sign-in at the provider.", valueName: "n"))
+    @Option(
+        help: ArgumentHelp("Pause an account this many days after its last sign-in at the provider.", valueName: "n"))
     var days = ProviderSettings.defaultDays
 
     @Option(help: ArgumentHelp("The provider's name on the pages. Default: its host.", valueName: "text"))
@@ -65,7 +66,7 @@ struct ProviderSetCommand: AsyncParsableCommand {
         guard require.isEmpty == anyone else {
             throw CLIError(
                 .wrongUsage,
-                "say who may sign in: either --require CLAIM=VALUE, such as groups=staff, or --anyone. At a public provider, anyone is the whole world"
+                "say who may sign in: either --require CLAIM=VALUE, such as groups=staff, or --anyone. With a public provider such as Google, --anyone admits the whole world"
             )
         }
         let requirements = try require.map { text in

@@ -118,8 +118,8 @@ struct UserPasswordCommand: AsyncParsableCommand {
         discussion: """
               starling admin user password alice
 
-            This also ends every other way into the account: its sessions, tokens, e-mail address and calendar address, \
-            and the links that it made. Give them the new password, and ask them to change it.
+            This also removes the account's e-mail address, and revokes its sessions, tokens, calendar address and \
+            the links that it made. Give them the new password, and ask them to change it.
             """)
 
     @Argument(help: "The user name.")

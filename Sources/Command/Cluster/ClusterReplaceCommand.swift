@@ -12,7 +12,7 @@ struct ClusterReplaceCommand: AsyncParsableCommand {
             new server has the same name, and may have the same address. The DNS records to change follow on standard error.
 
             To retire a server that still works, first add another one with `starling cluster invite`, and then remove it. \
-            That way, one can fail at all times.
+            That way, the site can survive a failure throughout.
             """)
 
     @Argument(help: "The server's name.")

@@ -10,7 +10,8 @@ struct ClusterTransferCommand: AsyncParsableCommand {
               starling cluster transfer b --operator-file operator.json
 
             Without a name, leadership goes to the server with the longest log. Clients notice a pause of a few \
-            milliseconds. After 30 seconds, leadership moves on if another voter hears more servers, or is much nearer to them.
+            milliseconds. After 30 seconds, leadership moves on if another voter reaches more servers, or is \
+            much nearer to them.
             """)
 
     @Argument(help: ArgumentHelp("The voter to become leader.", valueName: "name"))

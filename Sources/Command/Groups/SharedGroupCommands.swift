@@ -131,7 +131,7 @@ struct GroupRemoveCommand<Manager: GroupManager>: AsyncParsableCommand {
         }
         guard linkWorks else { return }
         Terminal.complain(
-            "a link to the group still works, also under another name; an owner can end it at /groups/\(group.id.text)/members"
+            "a link to the group still works, so they could rejoin with another account; an owner can end it at /groups/\(group.id.text)/members"
         )
     }
 }
@@ -166,7 +166,8 @@ struct GroupDeleteCommand<Manager: GroupManager>: AsyncParsableCommand {
             discussion: """
                   \(Manager.command) delete choir
 
-                Afterwards only their authors can read its posts. For \(GroupLimits.keptDays, "day"), an admin can bring it back.
+                People can then read only their own posts from it. For \(GroupLimits.keptDays, "day"), an admin can \
+                bring it back.
                 """)
     }
 

@@ -22,8 +22,8 @@ struct SnapshotInspectCommand: AsyncParsableCommand {
               starling operator snapshot inspect backups
               starling operator snapshot inspect https://s3.example/bucket --object-store-key-file key
 
-            This reads every backup, the copied log and the pictures, and replays the log in a scratch folder. It says until \
-            when a restore would know the site. It changes nothing in the folder or bucket, and starts no site.
+            This reads every backup, the copied log and the pictures, and replays the log in a scratch folder. It \
+            prints the latest time that you can restore. It changes nothing in the folder or bucket, and starts no site.
 
               starling operator snapshot inspect data
               starling operator snapshot inspect backup.snapshot

@@ -18,7 +18,8 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
               starling operator snapshot restore backups --data data --plan plan/a.plan.json
 
             With the folder or bucket of the backups, this replays the log that servers have copied there, so only the last seconds are lost. \
-            With --until, or with one backup, it goes back. Later suspensions, deletions of posts and changes of passwords still hold.
+            With --until, or with one backup, it restores an earlier state. Later suspensions, deletions of posts and \
+            changes of passwords still hold.
 
               starling operator snapshot restore backups --until '2027-01-31 19:30' --data data --plan plan/a.plan.json
               starling operator snapshot restore backup.snapshot --data data --plan plan/a.plan.json

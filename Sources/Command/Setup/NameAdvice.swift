@@ -63,12 +63,12 @@ struct NameAdvice {
         guard let check else { return [] }
         guard !records.isEmpty else {
             return [
-                "\(check.name) must lead to your proxy, load balancer or router, and that to \(ports) of every machine."
+                "\(check.name) must lead to your proxy, load balancer or router, which must forward to \(ports) of every machine."
             ]
         }
         guard plan.failover == .dns else {
             return [
-                "The name needs an address record for every machine, or the site fails with one. Enter at your DNS provider:"
+                "The name needs an address record for every machine, so that the site stays reachable if one fails. Enter at your DNS provider:"
             ]
                 + records + natHint(check) + ["Open \(ports) to everybody."]
         }

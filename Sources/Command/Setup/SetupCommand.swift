@@ -25,8 +25,8 @@ struct SetupCommand: AsyncParsableCommand {
               sudo starling setup --backups /mnt/backup/starling
 
             The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, and its service \
-            is starling@NAME. You may repeat the command; flags then change what they name. To start over on this machine, \
-            with the same place for backups:
+            is starling@NAME. You may repeat the command; it then changes the settings that you give. To start \
+            over on this machine, with the same place for backups:
 
               sudo starling setup --reset
             """)

@@ -69,7 +69,7 @@ struct SetupQuestions {
         let doubt = plan.failover == nil ? FailoverSetup(plan, former: nil, nil).doubtAboutNameServer : nil
         Terminal.say(
             """
-            Once the site has several machines, how do visitors get past one that fails?
+            Once the site has several machines, how should visitors reach it when one fails?
               1  DNS failover: the machines answer for the name, and leave out any that fails
               2  a floating address, for machines in one network of your own
               3  an address record for each machine, or a load balancer

@@ -70,7 +70,7 @@ struct SetupReset {
         }
         guard !Self.contents(folder).isEmpty else { return nil }
         return
-            "The backups in \(folder) move with the data. Copy them to another folder before you delete it, and give that to `setup --backups`."
+            "The backups in \(folder) move with the data. Before you delete the moved data, copy them to another folder, and give that folder to `setup --backups`."
     }
 
     private func confirm(_ name: String) throws(CLIError) {

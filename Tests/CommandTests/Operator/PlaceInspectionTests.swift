@@ -52,7 +52,7 @@ import Waiting
             let other = LogPiece(
                 history: second.history, first: first, entries: read.entries, time: time, digest: digest)
             try await place.files.save(other.encoded().bytes, as: second.path)
-            try await inspect(expecting: 1, "is of another state of the site")
+            try await inspect(expecting: 1, "does not match the replayed data")
             let restore = ["operator", "snapshot", "restore", "safe", "--data", "new", "--plan", "plan/a.plan.json"]
             try #require(try await Program.run(restore, in: cluster.directory).code == 0)
             try await cluster.startAll(["--data", "new"])

@@ -171,8 +171,8 @@ import ZeroMQ
             return FailoverSetup(plan, former: nil, nil).doubtAboutNameServer ?? ""
         }
         #expect(doubt { $0.publicAddress = nil }.contains("needs a domain name"))
-        #expect(doubt { $0.pages = .proxy("127.0.0.1") }.contains("past your proxy"))
-        #expect(doubt { $0.isForwarded = true }.contains("past your proxy"))
+        #expect(doubt { $0.pages = .proxy("127.0.0.1") }.contains("bypass your proxy"))
+        #expect(doubt { $0.isForwarded = true }.contains("bypass your proxy"))
         #expect(doubt { $0.address = "10.0.0.1" }.contains("no public address"))
     }
 

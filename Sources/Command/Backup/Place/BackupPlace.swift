@@ -63,7 +63,7 @@ struct BackupPlace: Sendable, CustomStringConvertible {
         let index = BackupIndex(parts: parts, byteCount: size, history: backup.history, pictures: backup.pictures)
         // A bucket has no lock.
         guard try await files.content(of: name + ".index", upTo: 1) == nil else {
-            throw Failure(.busy, "another site writes \(name)")
+            throw Failure(.busy, "\(name) exists already: another site may be writing backups to the same place")
         }
         do {
             try await files.save(index.bytes, as: name + ".index")

@@ -75,7 +75,7 @@ final class ReplayedBackup: Sendable {
                 guard let digest = piece.digest else { continue }
                 guard try withState({ $0.machine.digest }) == digest else {
                     try await returnTo(confirmed, of: log, from: place)
-                    return self.end(at: last, because: "\(file.name) is of another state of the site")
+                    return self.end(at: last, because: "\(file.name) does not match the replayed data")
                 }
                 confirmed = file.last
             }

@@ -39,7 +39,7 @@ struct NightlyTrial {
         let size = try await setting.place.backups().first { $0.name == backup }?.byteCount ?? 0
         let needed = 4 * UInt64(size) + 2 * LogOptions().freeBytesKept
         guard try PosixFileSystem().freeBytes(at: scratch) < needed else { return }
-        throw CLIError(.failed, "it was left out, because the server's own disk has less than \(needed >> 20) MiB free")
+        throw CLIError(.failed, "it was skipped, because the server's own disk has less than \(needed >> 20) MiB free")
     }
 
     /// - Returns: why it has failed.
@@ -91,7 +91,7 @@ struct SnapshotTrialCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "trial", abstract: "Replay the copied log from one backup to a later one, and compare the states.",
         discussion: """
-            Servers run this after each nightly backup. It ends with its standard input.
+            Servers run this after each nightly backup. It exits when its standard input is closed.
 
               starling operator snapshot trial backups monday.snapshot tuesday.snapshot --scratch empty
             """, shouldDisplay: false)

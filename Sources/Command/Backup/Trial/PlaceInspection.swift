@@ -81,7 +81,7 @@ struct PlaceInspection: Sendable {
         let (own, log) = (catalog.items.filter { catalog.history(of: $0) == history }, catalog.log(of: history))
         return zip(own.dropFirst(), own).filter { (log?.chain(after: $0.index).last?.last ?? $0.index) < $1.index }.map
         {
-            "you cannot go back to every minute between \($0.saved.name) and \($1.saved.name)"
+            "the copied log has a gap, so you cannot restore every minute between \($0.saved.name) and \($1.saved.name)"
         }
     }
 

@@ -44,7 +44,7 @@ struct FailoverCheckCommand: AsyncParsableCommand {
         discussion: """
               sudo starling failover check
 
-            It ends with 1 if it finds a problem. The servers check the records and ports by themselves, too: see \
+            It exits with 1 if it finds a problem. The servers check the records and ports by themselves, too: see \
             `starling cluster status`. This command also checks the files and the service of this machine's failover.
             """)
 

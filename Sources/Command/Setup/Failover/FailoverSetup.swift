@@ -45,7 +45,7 @@ struct FailoverSetup {
         guard let name = plan.publicAddress?.name, let own = try? NameServers(plan, hosts: hosts).own else {
             return "it needs a domain name, and an address that visitors can reach"
         }
-        if !plan.isEncrypted || plan.isForwarded { return "visitors would go past your proxy or load balancer" }
+        if !plan.isEncrypted || plan.isForwarded { return "visitors would bypass your proxy or load balancer" }
         if own.isPrivate || !Machine.has(plan.address) { return "this machine has no public address of its own" }
         if Machine.isTaken(own, port: 53) { return "another program uses port 53" }
         let parent = ParentZone(of: name)
@@ -121,7 +121,8 @@ struct FailoverSetup {
             )
         }
         if let address = former?.floatingAddress, address != plan.failover?.floatingAddress {
-            Terminal.line("This machine will stop taking \(address). The DNS must no longer lead there.")
+            Terminal.line(
+                "This machine will give up the floating address \(address). The DNS must no longer lead there.")
         }
         guard let failover = plan.failover, failover != former else { return }
         let service = FailoverService(failover)

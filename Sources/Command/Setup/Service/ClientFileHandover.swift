@@ -35,7 +35,9 @@ struct ClientFileHandover: Sendable {
                 try NewFile.replace(offer, Array(plan.encoded()), mode: 0o600, forSameReaders: false)
                 (offered, hasFailed) = (plan, false)
             } catch {
-                if !hasFailed { log.warn("\(ServicePaths().clientFile) cannot follow the members: \(error)") }
+                if !hasFailed {
+                    log.warn("\(ServicePaths().clientFile) cannot be updated with the cluster's servers: \(error)")
+                }
                 hasFailed = true
             }
         }

@@ -330,7 +330,7 @@ extension Notice {
             "this server's link to the others is too slow for the load: it hands leadership to \(name(successor)), whose link is faster"
         case .unfitToLead(let successor): "this server cannot serve yet: it hands leadership to \(name(successor))"
         case .badlyPlacedToLead(let successor, let hearsMore):
-            "this server hands leadership to \(name(successor)), which \(hearsMore ? "hears more servers" : "is much nearer to the others")"
+            "this server hands leadership to \(name(successor)), which \(hearsMore ? "reaches more servers" : "is much nearer to the others")"
         case .asksForState(let id): "this server has its log, but no usable state: it asks \(name(id)) for a snapshot"
         case .costlyReader(let user):
             "the reads or subscriptions of \(user.isEmpty ? "callers with no token" : "user \(user.debugDescription)") are costly:"

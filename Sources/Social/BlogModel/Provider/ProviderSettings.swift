@@ -71,7 +71,7 @@ package struct ProviderSettings: Equatable, Sendable {
                 .invalid,
                 Phrase(
                     verbatim:
-                        "The client, its secret, the label, and each of up to 47 claims and scopes are one line of 1 to \(Self.textBytes) bytes."
+                        "Give at most 47 claims and scopes. Each of them, the client's id, its secret and the label must be one line of 1 to \(Self.textBytes) bytes."
                 ))
         }
     }
