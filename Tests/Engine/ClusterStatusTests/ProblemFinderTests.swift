@@ -104,7 +104,7 @@ struct ProblemFinderTests {
     }
 
     @Test("A check of a later release counts") func unknownCheck() {
-        #expect(titles { $0["c"].report?.failedChecks = ["is-new: no"] } == ["Server c does not serve"])
+        #expect(titles { $0["c"].report?.failedChecks = ["is-new: no"] } == ["Server c is not working properly"])
     }
 
     @Test("A disk is nearly full below a tenth and a GiB, and a full one is not called slow") func disks() {

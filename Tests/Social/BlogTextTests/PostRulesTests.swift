@@ -37,7 +37,7 @@ struct PostRulesTests {
                 == "a topic has at most 64 characters; this one has 65")
         #expect(
             PostRules.problem(message: String(repeating: "👩‍👩‍👧", count: 501))?.description
-                == "a message has at most 500 characters; this one has 501")
+                == "a post has at most 500 characters; this one has 501")
     }
 
     @Test("count characters as people do")
@@ -55,7 +55,7 @@ struct PostRulesTests {
         #expect(PostRules.problem(message: "\(text) \(address)") == nil)
         #expect(
             PostRules.problem(message: "\(text)x \(address)")?.description
-                == "a message has at most 500 characters; this one has 501")
+                == "a post has at most 500 characters; this one has 501")
     }
 
     @Test("bound bytes too, since one character may have any number of them")
@@ -63,7 +63,7 @@ struct PostRulesTests {
         let tower = "e" + String(repeating: "\u{301}", count: 16_000)
         #expect(tower.count == 1)
         #expect(
-            PostRules.problem(message: tower)?.description == "a message has at most 32000 bytes; this one has 32001")
+            PostRules.problem(message: tower)?.description == "a post has at most 32000 bytes; this one has 32001")
     }
 
     @Test("refuse blank messages, and control characters other than newline and tab")
@@ -80,7 +80,7 @@ struct PostRulesTests {
     func places() {
         #expect(
             PostRules.problem(message: "one\nt\u{e9}\u{1b}[31m")?.description
-                == "a message has no control characters except newline and tab: remove character 3 of line 2, U+001B (escape)"
+                == "a post has no control characters except newline and tab: remove character 3 of line 2, U+001B (escape)"
         )
         #expect(
             PostRules.problem(message: "a\u{85}")?.description.hasSuffix("remove character 2, U+0085") == true)

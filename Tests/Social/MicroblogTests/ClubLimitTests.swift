@@ -37,7 +37,7 @@ struct ClubLimitTests {
                 var open = draft
                 open.choice = .public()
                 let refusal = await #expect(throws: BlogError.self) { try await blog.posts.post(open, as: alice) }
-                #expect(refusal?.description.contains("can leave this site") == true)
+                #expect(refusal?.description.contains("outside this site can see") == true)
                 if level < Feature.clubLimits.level {
                     let early = await #expect(throws: BlogError.self) { try await blog.posts.post(draft, as: alice) }
                     #expect(early?.description.contains("Until all servers") == true)

@@ -12,7 +12,7 @@ struct AppLanguageTests {
             let app = try await alice.application()
             for (language, gone, empty) in [
                 ("de-DE,en;q=0.5", "Diesen Beitrag gibt es nicht.", "Der Text fehlt; erlaubt sind"),
-                ("cy", "There is no such post.", "A message is missing: it has"),
+                ("cy", "There is no such post.", "The text is missing: write"),
             ] {
                 let headers = ["Accept-Language": language]
                 let reply = try await app.ask("POST", "/api/v1/statuses/7/favourite", headers: headers)

@@ -37,7 +37,7 @@ struct MastodonTests {
         try await withApplication { app in
             let long = String(repeating: "ä", count: 501)
             let cases: [(String, String, String?, Int, String)] = [
-                ("POST", "/api/v1/statuses", "{}", 422, "A message is missing"),
+                ("POST", "/api/v1/statuses", "{}", 422, "The text is missing"),
                 (
                     "POST", "/api/v1/statuses", #"{"status":"\#(long)"}"#, 422,
                     "at most 500 characters; this one has 501"

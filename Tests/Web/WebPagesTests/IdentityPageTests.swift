@@ -86,7 +86,7 @@ struct IdentityPageTests {
             let asked = try await bob.submit(question.page.form(to: "/forgot-password"))
             let entry = try await bob.page(asked.headers["location"] ?? "").form(to: "/login/code")
             let (digits, link) = try await site.secrets()
-            #expect(try await site.visitor.page(link).text.contains("Your form waits in another browser."))
+            #expect(try await site.visitor.page(link).text.contains("You began this in another browser."))
             #expect(try await bob.submit(entry, ["digits": digits]).headers["location"] == "/confirm")
             #expect(try await bob.send("/account/push/end", [("token", token)]).status == 200)
             try await bob.submit(bob.page("/confirm").form(to: "/account/password"))

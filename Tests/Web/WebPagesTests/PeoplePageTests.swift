@@ -137,7 +137,7 @@ struct PeoplePageTests {
             let picture = try await postForm([("message", "")], files: [("picture1", Self.dot)], by: bob)
             #expect(picture.status == 303, "\(picture)")
             let empty = try await postForm([("message", "")], by: bob)
-            #expect(empty.status == 422 && empty.body.contains("essage is missing"), "\(empty)")
+            #expect(empty.status == 422 && empty.body.contains("text is missing"), "\(empty)")
             let some = try await postForm([("message", "for friends"), ("visibility", "private")], by: bob)
             #expect(try await bob.get(try #require(some.headers["location"])).body.contains("for friends"))
         }

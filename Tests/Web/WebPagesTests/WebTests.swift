@@ -191,7 +191,7 @@ struct WebTests {
                 "/posts", [("user", "not a name"), ("topic", "tea"), ("message", String(repeating: "<é", count: 251))])
             #expect(reply.status == 422)
             #expect(reply.body.contains("A user name has only letters A to Z, digits and underscores."))
-            #expect(reply.body.contains("A message has at most 500 characters; this one has 502."))
+            #expect(reply.body.contains("A post has at most 500 characters; this one has 502."))
             #expect(reply.body.contains("&lt;é&lt;é") && reply.body.contains(#"value="not a name""#))
             #expect(reply.body.contains(#"role="alert""#) && reply.body.contains(#"aria-invalid="true""#))
             #expect(try await blog.page(of: .everyone, limit: 1).posts.isEmpty)

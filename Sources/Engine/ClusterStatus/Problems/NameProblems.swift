@@ -89,7 +89,7 @@ package struct NameProblems {
                 "At your DNS provider, add the records with +, and remove those with -. It may take an hour to show.")
         }
         return Phrase(
-            "At your DNS provider, add the records with +, and remove those with -. If that address is a load balancer’s or a router’s, set “forwarded: yes” on each server instead."
+            "At your DNS provider, add the records with +, and remove those with -. If an address with - belongs to your load balancer or router, set “forwarded: yes” on each server instead."
         )
     }
 }

@@ -58,7 +58,7 @@ extension SiteProblem {
     }
 
     static func stuck(_ server: String) -> Self {
-        sick(server, Phrase("Server \(server) does not serve"), Phrase("Read its log, and start it again."))
+        sick(server, Phrase("Server \(server) is not working properly"), Phrase("Read its log, and start it again."))
             .with(command: restart(server))
     }
 
@@ -99,7 +99,7 @@ extension SiteProblem {
             consequence: status.isTimeCertain
                 ? Phrase("It says \(wrong), and most servers say \(right). Posts keep the right time.")
                 : Phrase("It says \(wrong), and another server says \(right). Check both clocks."),
-            remedy: Phrase("Set the clock on its machine, and have the network keep it right.")
+            remedy: Phrase("Set the clock on its machine, and turn on time synchronization (NTP).")
         ).with(command: "sudo timedatectl set-ntp true")
     }
 
@@ -112,7 +112,7 @@ extension SiteProblem {
 
     static func blockedLog(_ server: String) -> Self {
         Self(
-            .logBlocked, of: [server], Phrase("Nobody reads the log of server \(server)"),
+            .logBlocked, of: [server], Phrase("The log of server \(server) is not being collected"),
             consequence: Phrase("The server goes on, but lines of its log get lost."),
             remedy: Phrase("Restart the program that collects the log on its machine, such as systemd-journald."))
     }
@@ -151,7 +151,7 @@ extension SiteProblem {
         }
         return Self(
             .siteClosed, Phrase("The site is closed after a restore"), consequence: consequence,
-            remedy: Phrase("Check what has returned, and then open the site again.")
+            remedy: Phrase("Check the restored posts and accounts, and then open the site again.")
         ).with(command: "starling admin reopen")
     }
 
@@ -208,7 +208,7 @@ extension SiteProblem {
                 .objectStore, of: servers, Phrase("Another cluster uses the same bucket"),
                 consequence: Phrase("Unused pictures stay there, because the other cluster may need them."),
                 remedy: Phrase(
-                    "Give one cluster another folder in the setting object-store. If the other cluster is gone, as after a restore, delete its mark in the bucket."
+                    "Give one cluster another folder in the setting object-store. If the other cluster is gone, as after a restore, delete its file starling-cluster-… from the bucket."
                 )
             ).with(detail: marks.joined(separator: "\n"), isWarning: true)
         }
@@ -275,7 +275,8 @@ extension SiteProblem {
     static func pausedMail(_ pause: SiteFacts.MailPause) -> Self {
         Self(
             .mailPaused, Phrase("Mail is paused"),
-            consequence: Phrase("News and links for signing in wait. The site keeps trying."), remedy: pause.remedy
+            consequence: Phrase("Notifications and sign-in links are delayed. The site keeps trying."),
+            remedy: pause.remedy
         )
         .with(detail: pause.reply.isEmpty ? nil : pause.reply)
     }
@@ -324,7 +325,7 @@ extension SiteProblem {
         Self(
             .rolledBack, Phrase("The site was put back to an earlier state"),
             consequence: Phrase("Later posts are missing, and later suspensions and deletions are undone."),
-            remedy: Phrase("To get them back, restore the earlier history. Otherwise, accept this on the page Backups.")
+            remedy: Phrase("The page Backups says how to undo this. Or accept the earlier state there.")
         )
     }
 

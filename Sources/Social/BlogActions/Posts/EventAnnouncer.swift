@@ -53,7 +53,7 @@ struct EventAnnouncer: BlogService {
         guard let event = post.details.news?.event, try await present(of: event).pause?.holdsChange == true
         else { return }
         throw BlogError(
-            .invalid, "People will be told of this change within two minutes. You can delete it after that.")
+            .invalid, "People will be told of this change within two minutes. Then you can delete this post.")
     }
 
     /// What the deletion of an event does to its news. At most a cancellation stays, which only the listeners can read.

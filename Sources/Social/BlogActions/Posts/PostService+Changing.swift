@@ -124,7 +124,7 @@ extension PostService {
         try Self.check(audience, canDownloadFilesOf: details)
         new.revise(details, naming: audience.people)
         guard details.poll?.showsNames != true || old.poll?.showsNames == true else {
-            throw BlogError(.invalid, "An edit cannot make a poll show names. Post a new poll instead.")
+            throw BlogError(.invalid, "You cannot change a poll to show who voted. Post a new poll instead.")
         }
         // A post whose private topic was opened keeps what it has.
         let addsNothing = details.attachments.count <= old.attachments.count && details.poll == old.poll

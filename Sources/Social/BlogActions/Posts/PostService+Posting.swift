@@ -201,7 +201,7 @@ extension PostService {
             let (pictures, options) = (BlogLimits.picturesPerPost, Poll.optionCount.upperBound)
             throw BlogError(
                 .invalid,
-                "Until all servers run the new version, a post has at most \(pictures) pictures, and a poll has at most \(options) options and no names."
+                "Until all servers run the new version, a post has at most \(pictures) pictures, and a poll has at most \(options) options and cannot show who voted."
             )
         }
     }

@@ -55,7 +55,7 @@ package struct MailProblem: Equatable, Sendable {
         case .deadAddress: Phrase("The recipient’s address does not exist.")
         case .recipient, .content, .other:
             Phrase(
-                "The mail server has not accepted the mail. A limit ends by itself. For a block, look in the mailbox for a message from the provider."
+                "The mail server has not accepted the mail. If you have reached a sending limit, wait. If the provider has blocked the mailbox, look there for its message."
             )
         case nil where self == .queueFull: Phrase("Too many mails are waiting. Try again later.")
         case nil where self == .turnedOff: Phrase("This site sends no e-mail.")

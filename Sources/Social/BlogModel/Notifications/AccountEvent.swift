@@ -78,7 +78,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .deadAddress:
             Phrase(
                 "The mail server refuses your e-mail address, so you get no mail. Check the address in your settings.")
-        case .recovered: Phrase("Your account was secured against intruders. \(detail)")
+        case .recovered: Phrase("Your account was secured, in case somebody else had access. \(detail)")
         case .followersOnlyChange:
             Phrase(
                 "From now on, your posts for followers also reach your followers on other instances. Older posts keep their readers. In your preferences, you can choose to approve who follows you."

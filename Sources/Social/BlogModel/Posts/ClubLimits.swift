@@ -8,16 +8,17 @@ package enum ClubLimits {
         if pictures > BlogLimits.picturesPerPost {
             let (usual, most) = (BlogLimits.picturesPerPost, BlogLimits.picturesPerClubPost)
             return Phrase(
-                "A post that can leave this site has at most \(usual) pictures; this one has \(pictures). A post for members or a group can have \(most)."
+                "A post that people outside this site can see has at most \(usual) pictures; this one has \(pictures). A post for members or a group can have \(most)."
             )
         }
         if options > Poll.optionCount.upperBound {
             let (usual, most) = (Poll.optionCount.upperBound, Poll.clubOptionCount.upperBound)
             return Phrase(
-                "A poll that can leave this site has at most \(usual) options; this one has \(options). A poll for members or a group can have \(most)."
+                "A poll that people outside this site can see has at most \(usual) options; this one has \(options). A poll for members or a group can have \(most)."
             )
         }
         guard details.poll?.showsNames == true else { return nil }
-        return Phrase("A poll that can leave this site cannot show names. Post it for members or a group.")
+        return Phrase(
+            "A poll that people outside this site can see cannot show who voted. Post it for members or a group.")
     }
 }

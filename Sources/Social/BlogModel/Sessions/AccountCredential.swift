@@ -56,8 +56,12 @@ package struct AccountCredential: Sendable {
             switch self {
             case .mailbox: Phrase("Its e-mail address was removed. Add yours again in Settings, or you get no mail.")
             case .calendarAddress: Phrase("Its calendar address no longer works. Make a new one under Events.")
-            case .invitation, .passwordLinkForOthers: Phrase("The links that it made for other people no longer work.")
-            case .passkey: Phrase("Each of its passkeys needs your password once. Remove those that you do not know.")
+            case .invitation, .passwordLinkForOthers:
+                Phrase("Invitations and other links that you made for people no longer work.")
+            case .passkey:
+                Phrase(
+                    "Each passkey works alone again after you have used it once with your password. Remove any that you do not recognize."
+                )
             case .provider: Phrase("It is no longer linked to your team’s provider. Sign in there to link it again.")
             case .newMailbox, .mailedPasswordLink, .mailedCode, .adminsPasswordLink, .unfinishedSignIn, .token: nil
             }

@@ -93,7 +93,7 @@ package struct IdentityChecks: BlogService {
 
     package func proof(byPass pass: String) async throws -> IdentityProof {
         guard let proof = try await proof(recordedFor: Secret.digest(pass), lasting: BlogLimits.detourLifetime) else {
-            throw BlogError(.notAllowed, "Sign in first. The answer then links to this page.")
+            throw BlogError(.notAllowed, "Try to sign in first. The page that you then see links to this one.")
         }
         return proof
     }

@@ -113,7 +113,9 @@ package struct ProviderSignIns: BlogService {
             seconds < (clock.now - BlogLimits.recentSignIn).milliseconds / 1_000
         {
             throw BlogError(
-                .notAllowed, "\(settings.label) has not asked you to sign in again. Sign out there, and try again.")
+                .notAllowed,
+                "\(settings.label) reused an earlier sign-in, but this step needs a new one. Sign out there, and try again."
+            )
         }
         return (settings.provider.issuer, claims)
     }

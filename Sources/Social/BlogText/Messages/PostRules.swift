@@ -84,10 +84,10 @@ package enum PostRules {
     package static func problem(message: String, limit: Int = messageLength.upperBound) -> PostError? {
         let messageLength = 1...limit
         if message.unicodeScalars.allSatisfy(\.isBlank) {
-            return PostError(.message, "a message is missing: it has \(range(messageLength)) characters")
+            return PostError(.message, "the text is missing: write \(range(messageLength)) characters")
         }
         if let sign = forbidden(in: message, where: { isControl($0) && $0 != "\n" && $0 != "\t" }) {
-            return PostError(.message, "a message has no control characters except newline and tab: remove \(sign)")
+            return PostError(.message, "a post has no control characters except newline and tab: remove \(sign)")
         }
         return problem(lengthOf: message, limit: limit)
     }
@@ -97,11 +97,11 @@ package enum PostRules {
         if message.utf8.count <= min(limit, messageBytes) { return nil }
         let count = length(of: message)
         guard count <= limit else {
-            return PostError(.message, "a message has at most \(limit) characters; this one has \(count)")
+            return PostError(.message, "a post has at most \(limit) characters; this one has \(count)")
         }
         guard message.utf8.count <= messageBytes else {
             return PostError(
-                .message, "a message has at most \(messageBytes) bytes; this one has \(message.utf8.count)")
+                .message, "a post has at most \(messageBytes) bytes; this one has \(message.utf8.count)")
         }
         return nil
     }

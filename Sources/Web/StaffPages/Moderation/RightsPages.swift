@@ -52,7 +52,9 @@ struct RightsPages: PageArea {
             page.paragraphs = [
                 "@\(name)",
                 say("You get a link to send to them. It lets them choose a new password, which you do not see."),
-                say("This also ends their e-mail address, their calendar address and the links that they made."),
+                say(
+                    "This also removes their e-mail address, and revokes their calendar address and the links that they made."
+                ),
             ]
             return .form(page)
         }

@@ -150,7 +150,7 @@ package struct GuideView: Encodable, Sendable {
                 title = say("Connect a mailbox")
                 url = AdminPage.mail.rawValue
                 text = say(
-                    "Mail brings cancellations to members who do not visit. Do this before you invite them, or sign-up asks for no address."
+                    "By mail, members hear of cancelled events without visiting the site. Connect a mailbox before you invite them, or they are not asked for their e-mail address."
                 )
             case .people:
                 title = say("Invite people")

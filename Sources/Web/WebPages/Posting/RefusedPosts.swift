@@ -62,7 +62,7 @@ struct RefusedPosts: PagePart {
             // The user went back and changed a post that was already made. The new text becomes a separate post, with a key of its own.
             form = self.form(entered, key: PostFormView(back: entered.back, viewer: viewer).key, viewer)
             form.problemsTitle = say("This form has already been used")
-            form.problems = [say("What you wrote then has been posted. Press Post again to post this, too.")]
+            form.problems = [say("Your earlier text was already posted. Press Post again to post this, too.")]
         case .outcomeUnknown, .sessionExpired:
             form.problemsTitle = say("It is not clear whether this was posted")
             form.problems = [say("Press Post again: it will not appear twice.")]

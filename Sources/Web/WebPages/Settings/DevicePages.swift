@@ -25,7 +25,7 @@ struct DevicePages: PageArea {
             try await forms.answer(context, showing: devicesPage) { user, _ in
                 if let id = TupleID(context.parameter("id")) { try await sessions.credentials.end(id, of: user) }
                 let say = context.language
-                return say("That no longer works.")
+                return say("That has been revoked.")
             }
         }
         routes.on(.post, "/account/keys") { try await createKey($0) }

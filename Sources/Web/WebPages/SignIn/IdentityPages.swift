@@ -95,7 +95,7 @@ package struct IdentityPages: PageArea {
         let provider = try await sessions.provider.settings()
         if provider?.isOnlyWay == true { ways = ways.onlyProvider }
         var page = await form(say("Confirm that it’s you"), held, viewer)
-        page.paragraphs = [say("“\(held.label)” needs a sign-in within the last ten minutes.")]
+        page.paragraphs = [say("For “\(held.label)”, you must have signed in within the last ten minutes.")]
         if ways.hasPassword { page.fields = [.password(say)] } else { page.button = nil }
         if ways.hasPasskey { page.passkey = signInForms.passkeyForm(context, say) }
         if let provider, ways.hasProvider { page.provider = signInForms.link(to: provider, back: Self.path, say) }

@@ -132,7 +132,8 @@ struct MailedLinkPages: PageArea {
             page.paragraphs[0] = say("Open the link in our mail, or type its code here.")
         }
         if case let linking = await providerPages.linkingNotice(context, back: back, say), !linking.isEmpty {
-            page.paragraphs += linking + [say("Type the code here. The mail’s link does not link them.")]
+            page.paragraphs +=
+                linking + [say("To link the accounts, type the code here instead of opening the link in the mail.")]
         }
         page.links = [.init(text: say("Send again"), url: WayBack.link(Self.path, backTo: back))]
         if (try? await mail.pause()) != nil {

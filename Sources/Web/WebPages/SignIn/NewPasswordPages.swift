@@ -79,7 +79,8 @@ struct NewPasswordPages: PageArea {
             page.paragraphs = [say("For your account @\(account.name)")]
             if provider?.isOnlyWay != true, account.standing == .active { page.second = second }
             if back == IdentityPages.path, viewer.user?.name != account.name {
-                page.paragraphs.append(say("Your form waits in another browser. Type the code from the mail there."))
+                page.paragraphs.append(
+                    say("You began this in another browser. To finish, type the code from the mail there."))
                 (page.button, page.second) = (
                     nil, .init(action: page.action, button: say("Sign in here instead"), hidden: page.hidden)
                 )

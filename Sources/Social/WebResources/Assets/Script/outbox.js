@@ -92,7 +92,7 @@ const sendFirst = async () => {
   entry.after ||= String(taken.reduce((one, { id }) => id > one ? id : one, newestOwn()));
   storeOutbox();
   for (let failures = 0; outbox.has(key); failures += 1) {
-    if (Date.now() > entry.at + keyLifetime) return giveBack(say("No server answered in time. Check whether your message has arrived, and send it again."));
+    if (Date.now() > entry.at + keyLifetime) return giveBack(say("No server answered in time. Check whether your message has arrived. If not, send it again."));
     const { reply, page } = await showResponse(attempt(key, entry.fields));
     if (!outbox.has(key)) break;
     if (!isTemporary(reply)) {
