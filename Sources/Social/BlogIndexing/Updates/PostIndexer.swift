@@ -191,11 +191,11 @@ struct PostIndexer {
 
     /// - Parameter id: the id of the tuple that states the right.
     func changeRights(by id: TupleID, _ fields: [Value], isPresent: Bool) {
-        guard let (key, wasPrivate) = state.topicRights.change(fields, id, isPresent: isPresent) else { return }
+        guard let (key, wasPrivate, row) = state.topicRights.change(fields, id, isPresent: isPresent) else { return }
         if state.topicRules.isPrivate(topic: key) != wasPrivate, !state.isReopening {
             reclassify(postsUnder: key, asClosed: !wasPrivate)
         }
-        state.knownMemberships.forgetAll()
+        state.knownMemberships.forget(changedBy: row)
         state.knownConversations.forgetAll()
     }
 

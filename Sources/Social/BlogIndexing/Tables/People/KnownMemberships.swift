@@ -29,5 +29,16 @@ final class KnownMemberships: IndexTable {
     }
 
     func forget(_ name: AccountName) { known[name] = nil }
+
+    /// Each member's first post in a group changes a mark, so most marks must not cost all readers their entries.
+    func forget(changedBy row: TopicRight.Row) {
+        guard let user = row.user, let mark = GroupMark(rawValue: row.tag) else { return forgetAll() }
+        switch mark {
+        case .founder, .joined, .left, .removed, .departed, .askedBack, .unconfirmed: forget(AccountName(user))
+        // An owner decides whether others inherit the group.
+        case .owner, .onlyOwnersPost, .deleted: forgetAll()
+        }
+    }
+
     func forgetAll() { known = [:] }
 }

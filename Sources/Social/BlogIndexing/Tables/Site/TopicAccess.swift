@@ -20,8 +20,10 @@ package final class TopicAccess: IndexTable {
     }
 
     /// Applies a tuple of `BlogSpaces.topics`.
-    /// - Returns: the key of the topic whose rights may have changed, and whether it was private before.
-    func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) -> (key: String, wasPrivate: Bool)? {
+    /// - Returns: the key of the topic whose rights may have changed, whether it was private before, and the tuple's content.
+    func change(_ fields: [Value], _ id: TupleID, isPresent: Bool) -> (
+        key: String, wasPrivate: Bool, row: TopicRight.Row
+    )? {
         guard let row = TopicRight.Row(fields.compactMap(\.text)) else { return nil }
         let group = GroupID(topic: row.topic)
         let key = group.topic
@@ -39,6 +41,6 @@ package final class TopicAccess: IndexTable {
             }
             if keysByUser[user]?.isEmpty == true { keysByUser[user] = nil }
         }
-        return (key, wasPrivate)
+        return (key, wasPrivate, row)
     }
 }
