@@ -52,15 +52,17 @@ package struct StreamDispatcher: Sendable {
     }
 
     /// Lets other tasks run during a loop over many streams, because the dispatcher shares its threads with writes.
+    /// A turn is a time and not a number of streams: on a busy server, the wait for the next turn is the larger cost.
     package struct Pace {
-        private static let stepsPerTurn = 32
-        private var steps = 0
+        private static let turn = Duration.milliseconds(1)
+        private var turnEnd = ContinuousClock.now + turn
 
         package init() {}
 
         package mutating func step() async {
-            steps += 1
-            if steps.isMultiple(of: Self.stepsPerTurn) { await Task.yield() }
+            guard .now > turnEnd else { return }
+            await Task.yield()
+            turnEnd = .now + Self.turn
         }
     }
 }
