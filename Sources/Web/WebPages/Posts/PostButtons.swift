@@ -21,6 +21,8 @@ struct PostButtons: PagePart {
         let (id, back) = (try context.postID(), WayBack.own(form["back"]))
         var view = PressedView(frame: await frames.frame("", at: back, viewer))
         view.frame.notice = notice
+        // The form was not refused, so nothing must be filled in again.
+        view.frame.sent = nil
         // The action has succeeded, even if the post is gone by now.
         let status = try? await timelines.status(id, for: user.reader)
         // A post's own page has all parts that a button can change.
