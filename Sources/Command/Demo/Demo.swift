@@ -82,16 +82,28 @@ struct Demo {
 
     private func load(_ posts: DemoPosts) async throws {
         try await ClusterAddress(cluster).withClient { client in
-            if let loader = try posts.fortuneLoader(client) {
-                let bar = ProgressBar("posting fortunes", total: loader.total)
-                let summary = try await loader.load { bar.show($0) }
-                bar.end()
-                for line in summary.lines { Terminal.line(line) }
+            let loader = try posts.fortuneLoader(client)
+            do {
+                if let loader { try await load(loader) }
+                // Load these last, because newcomers see the newest posts first.
+                let count = try await posts.loadSamples(into: cluster)
+                if count > 0 { Terminal.line("\(Figures.count(count, "post")) by invented people") }
+            } catch {
+                try Task.checkCancellation()
+                // The servers are already open, so somebody may have killed one, or deleted a post of the sample.
+                Terminal.lines("the sample is incomplete: \(error)\nThe demo goes on. Its next start tries again.")
             }
-            // Load these last, because newcomers see the newest posts first.
-            let count = try await posts.loadSamples(into: cluster)
-            if count > 0 { Terminal.line("\(Figures.count(count, "post")) by invented people") }
         }
+    }
+
+    private func load(_ fortunes: FortuneLoader) async throws {
+        let bar = ProgressBar("posting fortunes", total: fortunes.total)
+        let summary: FortuneLoader.Summary
+        do {
+            defer { bar.end() }
+            summary = try await fortunes.load { bar.show($0) }
+        }
+        for line in summary.lines { Terminal.line(line) }
     }
 
     private func explain() async {

@@ -24,8 +24,7 @@ struct DemoPosts {
             guard response.status == 200, let count = Int(String(decoding: response.body, as: UTF8.self)) else {
                 throw CLIError(
                     .failed,
-                    "the sample cannot be written: HTTP \(response.status). See \(cluster.directory.log(server.name)), "
-                        + "or start with --no-load")
+                    "a server responded with HTTP \(response.status); see \(cluster.directory.log(server.name))")
             }
             return count
         }

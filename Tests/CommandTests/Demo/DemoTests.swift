@@ -10,11 +10,11 @@ import Waiting
         let directory: TemporaryDirectory
         private let input = Pipe()
 
-        init(in directory: TemporaryDirectory, base: Int) async throws {
+        init(in directory: TemporaryDirectory, base: Int, until text: String = "What to try") async throws {
             self.directory = directory
             program = try RunningProgram(
                 ["demo", "--data", "\(directory.path)/demo", "--port-base", String(base)], in: directory, input: input)
-            try await program.waitUntil(says: "What to try")
+            try await program.waitUntil(says: text)
         }
 
         func type(_ line: String) throws { try input.fileHandleForWriting.write(contentsOf: Data("\(line)\n".utf8)) }
@@ -59,6 +59,26 @@ import Waiting
             #expect(try await demo.program.end() == 0, "\(demo.program.said)")
             try await waitUntilGone(servers)
         }
+    }
+
+    @Test("A demo goes on if its first admin is created, or a server is killed, while it loads its sample", arguments: [false, true])
+    func aDemoThatIsUsedAtOnceGoesOn(killsServer: Bool) async throws {
+        let directory = try TemporaryDirectory()
+        let demo = try await RunningDemo(in: directory, base: Ports.base(for: 3), until: "leads after")
+        try await eventually("the sample has begun") { () async throws -> Bool in
+            try await Program.run(["timeline", "--limit", "1"], in: directory).output.contains(" in ")
+        }
+        if killsServer {
+            kill(demo.servers[0], SIGKILL)
+        } else {
+            let arguments = ["admin", "user", "create", "ada", "--role", "admin"]
+            let made = try await Program.run(arguments, in: directory, input: AppUser.password)
+            #expect(made.code == 0, "\(made.errors)")
+        }
+        try await demo.program.waitUntil(says: "What to try")
+        #expect(killsServer || !demo.program.said.contains("incomplete"), "\(demo.program.said)")
+        try demo.type("quit")
+        #expect(try await demo.program.end() == 0, "\(demo.program.said)")
     }
 
     @Test("Servers never outlive a demo that is killed") func serversNeverOutliveADemoThatIsKilled() async throws {

@@ -15,7 +15,16 @@ package struct SampleService: BlogService {
     /// Writes the sample of a demo, unless it is there or there are real accounts. It completes a sample whose writing was interrupted.
     /// - Returns: the number of posts in the sample, or 0 if it wrote none.
     package func write() async throws -> Int {
-        let sample = try DemoSample()
+        do {
+            return try await write(DemoSample())
+        } catch {
+            // The first real account deletes the invented people, even while they write.
+            guard try await demoAccounts.guest() == nil else { throw error }
+            return 0
+        }
+    }
+
+    private func write(_ sample: DemoSample) async throws -> Int {
         var users: [String: SignedInUser] = [:]
         for person in sample.people {
             var profile = Profile()
