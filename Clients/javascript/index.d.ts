@@ -57,7 +57,7 @@ export interface Settings {
      * page's origin.
      */
     address?: string | readonly string[];
-    /** The client file that `starling cluster plan` writes. Node only. */
+    /** The path of the cluster's `client.json`. Node only. */
     clientFile?: string;
     /** The access token. By default, Node uses the same token as the command line. */
     token?: string;
@@ -89,7 +89,7 @@ export declare function connect(settings?: string | Settings): Promise<Client>;
 /** An error of the cluster or the client. */
 export declare class StarlingError extends Error {
     constructor(code: string, message: string, details?: { status?: number; mayBeDone?: boolean; cause?: unknown });
-    /** The error code: one of those in docs/programming/http.md, or `no-cluster`, `unreachable`, `other-cluster`, `lock-lost` or `unexpected`. */
+    /** The error code: one of those in docs/programming/http.md, or `no-cluster`, `unreachable`, `other-cluster`, `lock-lost`, `job-late`, `job-cancelled`, `worker-stopped` or `unexpected`. */
     readonly code: string;
     /** The HTTP status, if the error came from a server. */
     readonly status?: number;

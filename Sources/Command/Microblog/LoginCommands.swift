@@ -26,8 +26,8 @@ struct LoginCommand: AsyncParsableCommand {
               starling login alice --web https://starling.example
               starling login alice --key
 
-            This saves an access token that only you can read, and not your password. You can revoke the token on the page \
-            Your account. If you have no password, create a key in Settings, under Devices, and give --key.
+            This saves an access token that only you can read, and not your password. You can revoke the token in Settings, \
+            under Devices. If you have no password, create a key there, and give --key.
             """)
 
     @OptionGroup var options: WebOptions

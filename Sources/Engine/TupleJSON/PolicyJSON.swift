@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// Policies in JSON. docs/programming/http.md describes them.
+/// Policies in JSON. docs/administration/rights.md describes them.
 package enum PolicyJSON {
     private static let rights = ["write", "read", "take", "administer"]
     private static let words: [(word: String, rule: Rule)] = [

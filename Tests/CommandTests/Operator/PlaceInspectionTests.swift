@@ -32,7 +32,7 @@ import Waiting
                 #expect(result.code == code && result.output.contains(words), "\(result)")
                 #expect(try FileManager.default.subpathsOfDirectory(atPath: "\(place)").sorted() == before)
             }
-            try await inspect(expecting: 0, "a restore would know the site until")
+            try await inspect(expecting: 0, "a restore would bring back everything until")
             let second = try #require(try await piece(with: "word two"))
             let backup = try #require(try await place.backups().first).name
             for path in [second.path, backup, backup + ".index"] {

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Simulation
 
-/// Whole days are on docs/simulation.md; here is a minute of one for each distance, with five failovers.
+/// `starling simulate --day` runs whole days. Here is a minute of one for each distance, with five failovers.
 @Suite("Quiet days")
 struct DayTests {
     private static let distances = [0.1, 20, 150, 300]

@@ -62,7 +62,7 @@ struct PlaceInspection: Sendable {
                 let source = found.backup + (found.isReplayed ? " and the log after it" : "")
                 Terminal.line(
                     "  restored on trial: \(source), with \(BackupPictures.count(found.contents.pictures.count))")
-                Terminal.line("  a restore would know the site until \(until)")
+                Terminal.line("  a restore would bring back everything until \(until)")
             }
             for line in gaps(in: offers.first?.history, catalog) { Terminal.line("  " + line) }
             for other in offers.dropFirst() {

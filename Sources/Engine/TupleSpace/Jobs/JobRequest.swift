@@ -21,7 +21,7 @@ package enum JobVerb: String, CaseIterable, Sendable {
     }
 }
 
-/// One step in the life of a queue's jobs, or a question about them. docs/programming/queues.md describes the verbs.
+/// One step in the life of a queue's jobs, or a question about them. docs/programming/queue-verbs.md describes the verbs.
 public struct JobRequest: Equatable, Sendable {
     package var verb: JobVerb
     package var queue: String

@@ -12,7 +12,7 @@ extension AccountExport {
     }
 }
 
-/// Writes Starling's own export, which `StarlingFileReader` reads. See docs/people/web-page.md.
+/// Writes Starling's own export, which `StarlingFileReader` reads. See docs/reference/exports.md.
 enum StarlingFile {
     /// The name of the file within an archive.
     static let name = "starling.json"
