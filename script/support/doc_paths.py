@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Prints each path, Swift file and function that a document names, and each page that a source names, and that is not there; and each
-module that ARCHITECTURE.md or its layer's README leaves out. Exits 1 if there are any.
+"""Prints each path, Swift file, function and commit that a document names, and each page that a source names, and that is not there; and
+each module that ARCHITECTURE.md or its layer's README leaves out. Exits 1 if there are any.
 
 Tests/Manual/run checks the manual's links. This script checks that the links of the READMEs in Sources lead to files.
 """
@@ -17,6 +17,9 @@ FUNCTION = re.compile(r"`(?:\w+\.)?(\w+)\(\)`")
 # Two backticks enclose a symbol of DocC.
 SHORT_PATH = re.compile(r"(?<!`)`([A-Z]\w*/[\w+./*-]*)`")
 LINK = re.compile(r"\]\(([\w./+-]+)[#)]")
+COMMIT = re.compile(r"`([0-9a-f]{7,40})`")
+# Other pages of formats show bytes, which look like commits.
+COMMIT_PAGES = (Path("docs/formats/README.md"), Path("docs/administration/upgrade.md"), Path("CHANGELOG.md"))
 ARCHITECTURE = Path("ARCHITECTURE.md")
 SOURCES = {".swift", ".py", ".h", ".c", ".go", ".json", ".yaml", ".service", ""}
 # These stay as the releases said them.
@@ -51,6 +54,14 @@ def unnamed_modules(texts: dict[Path, str]) -> Iterator[str]:
                 yield f"{page}: says nothing of the module {module}"
 
 
+def dead_commits(texts: dict[Path, str], history: list[str]) -> Iterator[str]:
+    """A commit must be in the history of this branch, because a clone has no others."""
+    for page in COMMIT_PAGES:
+        for commit in sorted(set(COMMIT.findall(texts.get(page, "")))):
+            if not any(known.startswith(commit) for known in history):
+                yield f"{page}: the history has no commit {commit}"
+
+
 def problems(texts: dict[Path, str]) -> Iterator[str]:
     folders = "|".join(sorted({file.parts[0] for file in texts if len(file.parts) > 1 and not file.parts[0].startswith(".")}))
     inside = re.compile(rf"(?<![\w/.<-])(?:{folders})/[\w+./*-]+(?![\w<])")
@@ -67,11 +78,14 @@ def problems(texts: dict[Path, str]) -> Iterator[str]:
     yield from unnamed_modules(texts)
 
 
+def git(*arguments: str) -> list[str]:
+    return subprocess.run(["git", *arguments], check=True, capture_output=True, text=True).stdout.splitlines()
+
+
 def main() -> int:
-    names = subprocess.run(["git", "ls-files"], check=True, capture_output=True, text=True).stdout.splitlines()
-    files = [Path(name) for name in names if not name.startswith(RECORDED)]
+    files = [Path(name) for name in git("ls-files") if not name.startswith(RECORDED)]
     texts = {file: file.read_text("utf-8", "replace") for file in files if file.is_file() and file.suffix in {".md", *SOURCES}}
-    found = list(problems(texts))
+    found = [*problems(texts), *dead_commits(texts, git("rev-list", "HEAD"))]
     print("\n".join(found), end="\n" if found else "")
     return 1 if found else 0
 

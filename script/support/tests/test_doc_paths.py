@@ -5,7 +5,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from doc_paths import problems
+from doc_paths import dead_commits, problems
 
 README = "Sources/Engine/Raft/README.md"
 TREE = {"ARCHITECTURE.md": "Raft", "Sources/Engine/README.md": "Raft", README: "", "Sources/Engine/Raft/Log/Entry.swift": ""}
@@ -30,6 +30,11 @@ class DocPaths(unittest.TestCase):
 
     def test_other_pages_may_name_time_zones(self):
         self.assertEqual(found({"README.md": "`Europe/Berlin`, `Raft/Reads`"}), ["README.md: there is no Raft/Reads"])
+
+    def test_a_format_names_only_commits_of_the_history(self):
+        page = Path("docs/formats/README.md")
+        dead = dead_commits({page: "Level 5: `dc5fc9c`. Level 6: `1b368e041`."}, ["dc5fc9c" + 33 * "0"])
+        self.assertEqual(list(dead), [f"{page}: the history has no commit 1b368e041"])
 
     def test_the_map_and_the_layer_name_each_module(self):
         for page in ("ARCHITECTURE.md", "Sources/Engine/README.md"):
