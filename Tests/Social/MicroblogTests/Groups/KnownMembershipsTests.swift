@@ -15,12 +15,9 @@ struct KnownMembershipsTests {
     }
 
     private func set(_ fields: [Value], _ isSet: Bool, in choir: TestChoir) async throws {
-        let store = choir.blog.store.acting(as: .user(BlogSpaces.server))
-        if isSet {
-            _ = try await store.write(Tuple(fields), to: BlogSpaces.topics, key: nil)
-        } else {
-            _ = try await store.takeAll(Template(exactly: fields), from: BlogSpaces.topics, page: Page(limit: 10))
-        }
+        let step: Transaction.Step =
+            isSet ? .write(fields, to: BlogSpaces.topics) : .takeIfAny(space: BlogSpaces.topics, .init(exactly: fields))
+        try await choir.blog.database.commit(BlogTransaction([step], federating: .nothing))
         try await choir.blog.view.catchUp(.local)
     }
 
