@@ -2,6 +2,7 @@
 
 import argparse
 import hashlib
+import json
 import re
 import shutil
 import subprocess
@@ -18,6 +19,7 @@ import release_number
 from contents import Program, output
 
 BUILD = "script/support/release-build starling"
+FIGURES = Path("docs/benchmarks/results.json")
 
 
 def notes(sources_url: str) -> str:
@@ -42,6 +44,13 @@ def check_commit(version: str) -> str:
     if tagged.returncode != 0:
         print(f"no tag yet. If the files are good: git tag -a {version} -m 'Starling {version}' && git push origin {version}", flush=True)
     return commit
+
+
+def check_figures(version: str) -> None:
+    """The README and the manual publish these figures as the release's own."""
+    results = json.loads(FIGURES.read_text(encoding="utf-8"))
+    if others := [part for part, result in results.items() if result["program"].split()[1] != version]:
+        raise SystemExit(f"the figures of {', '.join(others)} are not of {version}. Run script/bench publish, and commit its changes.")
 
 
 def make(program: Program, commit: str, check: bool, image: bool, sources_url: str) -> Path:
@@ -85,6 +94,7 @@ def main() -> None:
     version = release_number.current()
     if arguments.tag not in (None, version):
         raise SystemExit(f"the tag is {arguments.tag}, but this commit is release {version}. Delete the tag, and push the tag {version}.")
+    check_figures(version)
     commit = check_commit(version)
     if not arguments.program:
         subprocess.run(["script/bootstrap", "package"], check=True)

@@ -15,14 +15,14 @@ import publish_pages
 from failure import Failure, Misuse
 from options import names
 from processes import Processes, Say
-from publish_pages import RESULTS, Result
+from publish_pages import RESULTS, Result, Results
 from publish_parts import PARTS
 
 # The share of all cores that other programs may use on a quiet machine.
 QUIET = 0.1
 DESCRIPTION = f"""Measures the figures of the benchmark page and the README, part by part. After each part, it stores them in {RESULTS},
-and rewrites the tables and plots. Other parts keep their figures. Exits with 1 if a part has failed, or if other programs used more than
-{100 * QUIET:.0f} % of the machine meanwhile. Takes about half an hour."""
+and rewrites the tables and plots. Other parts keep their figures, but the pages never mix releases: a new release must measure all parts.
+Exits with 1 if a part has failed, or if other programs used more than {100 * QUIET:.0f} % of the machine meanwhile. Takes about half an hour."""
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
@@ -83,6 +83,14 @@ def measure(name: str, options: argparse.Namespace, processes: Processes, work: 
     )
 
 
+def of_release(results: Results, release: str, measured: Sequence[str]) -> Results:
+    """The stored results that may stand beside new ones of this release. The parts in `measured` must replace all others."""
+    others = [name for name, result in results.items() if publish_pages.release(result["program"]) != release]
+    if left := [name for name in others if name not in measured]:
+        raise Misuse(f"the program is of {release}, but the figures of {', '.join(left)} are not: measure them, too, or leave out --only")
+    return {name: result for name, result in results.items() if name not in others}
+
+
 def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say) -> int:
     results, again = publish_pages.load(Path()), []
     if options.redraw:
@@ -94,12 +102,14 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
             processes.build(product)
         if not os.access(path, os.X_OK):
             raise Misuse(f"there is no program {path}: run script/support/release-build {product}")
+    if not options.dry_run:
+        results = of_release(results, publish_pages.release(processes.run([options.starling, "version"], 60)), options.only)
     for name in options.only:
         began = time.monotonic()
         try:
             results[name] = measure(name, options, processes, work)
         except Failure as problem:
-            say(f"== {name} has failed, and keeps its figures: {problem}")
+            say(f"== {name} has failed: {problem}")
             again.append(name)
             continue
         if options.dry_run:

@@ -17,7 +17,6 @@ RESULTS = FOLDER / "results.json"
 PAGES = (FOLDER / "README.md", Path("README.md"), Path("Benchmarks/README.md"))
 PLACE = re.compile(r"(<!-- figures: ([a-z-]+) -->\n).*?(<!-- end -->)", re.DOTALL)
 UNMEASURED = "Not measured yet: run `script/bench publish`."
-WITHOUT_CLUB = "**These figures are from an earlier load:** all posts were public, there were no groups, and no event was timed."
 # The heading of each table's first column.
 SUBJECTS = {
     **dict.fromkeys(("write", "read", "queue"), "clients"),
@@ -68,6 +67,11 @@ def load(root: Path) -> Results:
     return dict(json.loads((root / RESULTS).read_text(encoding="utf-8")))
 
 
+def release(program: str) -> str:
+    """The release's number in what `starling version` prints."""
+    return str(VERSION.findall(program)[0])
+
+
 def figure(value: float) -> str:
     """Counts are exact. Measurements get two or three digits, because further ones are noise."""
     if isinstance(value, int):
@@ -94,8 +98,8 @@ def peers(result: Result) -> str:
 
 
 def is_carried(row: dict[str, float]) -> bool:
-    is_prompt = row["p99, ms"] < live.MOST_MILLISECONDS and row.get(LATEST_EVENT, 0) < live.MOST_EVENT_MILLISECONDS
-    return is_prompt and not row["failed requests"] and not row.get(CLOSED_STREAMS)
+    is_prompt = row["p99, ms"] < live.MOST_MILLISECONDS and row[LATEST_EVENT] < live.MOST_EVENT_MILLISECONDS
+    return is_prompt and not row["failed requests"] and not row[CLOSED_STREAMS]
 
 
 def headlines(tables: Tables, etcd: str) -> Iterator[tuple[str, str]]:
@@ -134,8 +138,6 @@ def files(root: Path, results: Results) -> dict[Path, str]:
     """The text that each page and plot has with these results."""
     tables = {name: table for result in results.values() for name, table in result["tables"].items()}
     places = {name: table_lines(name, tables[name]) if name in tables else [] for name in SUBJECTS}
-    if "live" in results and "--club" not in results["live"]["command"].split():
-        places["live"] += ["", WITHOUT_CLUB]
     main = list(headlines(tables, peers(results["writes"]) if "writes" in results else ""))
     places["headlines"] = report.table(("three servers and their load on one machine", "result"), main) if main else []
     places["goals"] = report.table(("what", "unit", "minimum", "goal", "minimum met"), goals(tables), ["---"] * 2 + ["---:"] * 3)

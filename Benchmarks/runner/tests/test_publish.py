@@ -7,7 +7,7 @@ import publish
 import publish_pages
 import publish_parts
 import timelines
-from failure import Failure
+from failure import Failure, Misuse
 
 ROOT = Path(__file__).resolve().parents[3]
 
@@ -16,6 +16,18 @@ class PublishTest(unittest.TestCase):
     def test_pages_and_plots_show_the_stored_figures(self):
         for path, text in publish_pages.files(ROOT, publish_pages.load(ROOT)).items():
             self.assertEqual(path.read_text(encoding="utf-8"), text, f"script/bench publish --redraw rewrites {path}")
+
+    def test_all_parts_are_measured_with_one_release(self):
+        results = publish_pages.load(ROOT)
+        self.assertEqual(set(results), set(publish_parts.PARTS))
+        self.assertEqual(len({publish_pages.release(result["program"]) for result in results.values()}), 1)
+
+    def test_a_new_release_must_replace_all_figures(self):
+        old, new = {"program": "starling 0.5.0"}, {"program": "starling 0.6.0 (0123456789ab)"}
+        results = {"writes": new, "live": old, "idle": old}
+        with self.assertRaisesRegex(Misuse, "of 0.6.0, but the figures of idle are not"):
+            publish.of_release(results, "0.6.0", ["live"])
+        self.assertEqual(publish.of_release(results, "0.6.0", ["live", "idle"]), {"writes": new})
 
     def test_each_table_has_a_place_on_the_page(self):
         places = {name for _, name, _ in publish_pages.PLACE.findall((ROOT / publish_pages.PAGES[0]).read_text(encoding="utf-8"))}
@@ -52,11 +64,12 @@ class PublishTest(unittest.TestCase):
 
     def test_a_failed_part_keeps_its_figures_and_a_disturbed_one_is_named(self):
         options, said = publish.parse(["--only", "writes,live,idle", "--no-build", "--starling", sys.executable]), []
+        old, processes = {"program": "starling 0.6.0"}, mock.Mock(run=lambda *_: "starling 0.6.0")
         with (
             mock.patch.object(publish, "measure", side_effect=[Failure("no etcd"), {"others": 0.5}, {"others": 0}]),
-            mock.patch.object(publish_pages, "load", return_value={"writes": "old", "large": "old"}),
+            mock.patch.object(publish_pages, "load", return_value={"writes": old, "large": old}),
             mock.patch.object(publish_pages, "save") as save,
         ):
-            self.assertEqual(publish.run(options, None, None, said.append), 1)
-        save.assert_called_with(Path(), {"writes": "old", "large": "old", "live": {"others": 0.5}, "idle": {"others": 0}})
+            self.assertEqual(publish.run(options, processes, None, said.append), 1)
+        save.assert_called_with(Path(), {"writes": old, "large": old, "live": {"others": 0.5}, "idle": {"others": 0}})
         self.assertTrue(said[-1].endswith("--only writes,live"), said)
