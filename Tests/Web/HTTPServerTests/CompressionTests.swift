@@ -15,6 +15,13 @@ struct CompressionTests {
         ])
     func wantedCodings(_ codings: String, isWanted: Bool) { #expect(Compression.isWanted(codings) == isWanted) }
 
+    @Test("include the new message that a page's script gets with the status 201")
+    func created() {
+        var response = Response(status: .created, headers: [.contentType: "text/html"])
+        response.body = ResponseBody(bytes: Array(repeating: 32, count: 20_000))
+        #expect(Compression.isDue(response))
+    }
+
     @Test("have the same tag and Vary in every form, also for HEAD, and when nothing has changed")
     func cacheHeaders() async throws {
         try await withServer { client in

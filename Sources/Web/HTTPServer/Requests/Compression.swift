@@ -36,9 +36,9 @@ enum Compression {
 
     /// Whether to compress this response for clients that support it.
     static func isDue(_ response: Response) -> Bool {
-        guard response.status == .ok, let length = response.body.contentLength, bytes.contains(length) else {
-            return false
-        }
+        guard response.status == .ok || response.status == .created, let length = response.body.contentLength,
+            bytes.contains(length)
+        else { return false }
         return isPackable(response)
     }
 
