@@ -61,12 +61,15 @@ import Waiting
         }
     }
 
-    @Test("A demo goes on if its first admin is created, or a server is killed, while it loads its sample", arguments: [false, true])
+    @Test(
+        "A demo goes on if its first admin is created, or a server is killed, while it loads its sample",
+        arguments: [false, true])
     func aDemoThatIsUsedAtOnceGoesOn(killsServer: Bool) async throws {
         let directory = try TemporaryDirectory()
-        let demo = try await RunningDemo(in: directory, base: Ports.base(for: 3), until: "leads after")
-        try await eventually("the sample has begun") { () async throws -> Bool in
-            try await Program.run(["timeline", "--limit", "1"], in: directory).output.contains(" in ")
+        let base = Ports.base(for: 3)
+        let demo = try await RunningDemo(in: directory, base: base, until: "leads after")
+        try await eventually("the sample has begun") {
+            Ports.ask("/api/v1/timelines/public?limit=1", port: base + 40).contains("created_at")
         }
         if killsServer {
             kill(demo.servers[0], SIGKILL)
@@ -76,6 +79,7 @@ import Waiting
             #expect(made.code == 0, "\(made.errors)")
         }
         try await demo.program.waitUntil(says: "What to try")
+        if killsServer { try await demo.program.waitUntil(says: "was killed (signal 9)") }
         #expect(killsServer || !demo.program.said.contains("incomplete"), "\(demo.program.said)")
         try demo.type("quit")
         #expect(try await demo.program.end() == 0, "\(demo.program.said)")
