@@ -21,7 +21,7 @@ from publish_parts import PARTS
 # The share of all cores that other programs may use on a quiet machine.
 QUIET = 0.1
 DESCRIPTION = f"""Measures the figures of the benchmark page and the README, part by part. After each part, it stores them in {RESULTS},
-and rewrites the tables and plots. Other parts keep their figures, but the pages never mix releases: a new release must measure all parts.
+and rewrites the tables and plots. Other parts keep their figures, but a new release must measure all parts.
 Exits with 1 if a part has failed, or if other programs used more than {100 * QUIET:.0f} % of the machine meanwhile. Takes about half an hour."""
 
 
