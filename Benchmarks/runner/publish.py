@@ -22,7 +22,8 @@ from publish_parts import PARTS
 QUIET = 0.1
 DESCRIPTION = f"""Measures the figures of the benchmark page and the README, part by part. After each part, it stores them in {RESULTS},
 and rewrites the tables and plots. Other parts keep their figures, but a new release must measure all parts.
-Exits with 1 if a part has failed, or if other programs used more than {100 * QUIET:.0f} % of the machine meanwhile. Takes about half an hour."""
+Exits with 1 if a part has failed, or if other programs used more than {100 * QUIET:.0f} % of the machine meanwhile.
+Takes about half an hour."""
 
 
 def parse(arguments: Sequence[str]) -> argparse.Namespace:
