@@ -30,7 +30,6 @@ def join(page, invitation):
     expect(note(page, 1)).to_be_visible()
     expect(page.get_by_role("link", name="Add a passkey")).to_be_visible()
     page.get_by_role("button", name="Hide this").click()
-    page.locator(".steps:not([open]) > summary").click()
     expect(page.get_by_role("link", name="Set up notifications")).to_be_visible()
     check_access(page, "the first Home")
 

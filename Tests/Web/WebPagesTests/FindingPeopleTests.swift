@@ -65,7 +65,7 @@ struct FindingPeopleTests {
             for (step, text) in steps {
                 #expect(try await bob.get("/home").body.contains(text))
                 let skipped = try await bob.send("/account/steps/\(step)/skip", [token])
-                #expect(skipped.headers["location"] == "/home")
+                #expect(skipped.headers["location"] == "/home#steps")
                 #expect(try await !bob.get("/home").body.contains(text), "\(step)")
             }
             #expect(try await bob.send("/account/steps/king/skip", [token]).status == 404)

@@ -76,7 +76,8 @@ struct NewcomerSteps: PageArea {
             var preferences = accounts.preferences(of: user.name)
             preferences.skippedSteps.insert(step)
             try await accounts.set(preferences, as: user)
-            return .redirect("/home")
+            // The anchor lies within the folded list, so the browser unfolds the remaining steps.
+            return .redirect("/home#steps")
         }
     }
 
@@ -109,9 +110,7 @@ struct NewcomerSteps: PageArea {
 
     private func recoveryStep(of user: SignedInUser, _ say: Language) async -> NewcomerView.Step? {
         let isDone = mail.isOn ? await hasAddress(user) : secondFactors.areInUse(by: user.name)
-        guard !isDone, !sessions.leavers.isLinked(user.name) else {
-            return nil
-        }
+        guard !isDone, !sessions.leavers.isLinked(user.name) else { return nil }
         var step = NewcomerView.Step(
             id: NewcomerStep.recovery.rawValue, heading: say("Keep your way back in"),
             text: say("With a passkey, a forgotten password does not lock you out."),
