@@ -8,8 +8,8 @@ from servers.browser import Browser
 from . import steps
 
 PASSWORD = "a horse on the battery"
-# An example of a name, an icon, a heading, and a link that needs a mail server.
-NOT_CHECKED = {"María Gómez", "…", "First steps", "Add an e-mail address"}
+# An example of a name, an icon, two headings, a link that needs a mail server, and a button that needs JavaScript.
+NOT_CHECKED = {"María Gómez", "…", "First steps", "2. Post", "Add an e-mail address", "Turn on"}
 GREETING = "Hello! I am new, and I row on Saturdays. #rowing"
 
 
