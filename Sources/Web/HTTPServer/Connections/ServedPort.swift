@@ -118,12 +118,15 @@ final class ServedPort: Sendable {
     func startHandler(
         _ head: HTTPRequest, body: [UInt8]?, on connection: Connection, executor: LoopTasks?
     ) -> Task<Void, Never> {
-        Task(executorPreference: executor) { [self] in
+        let handle: @Sendable () async -> Void = { [self] in
             let body = body.map(RequestBody.init(bytes:)) ?? RequestBody(source: connection.line.read)
             let last = (try? await answer(Request(head: head, body: body), on: connection)) ?? .abort
             connection.note(client: nil)
             connection.line.send(.last(last))
         }
+        // A task with a preference takes a lock at each `await`, even if the preference is nil.
+        guard let executor else { return Task(operation: handle) }
+        return Task(executorPreference: executor, operation: handle)
     }
 
     /// Returns the input that completes the response.
