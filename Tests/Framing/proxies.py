@@ -4,6 +4,7 @@ import contextlib
 import json
 import os
 import re
+import signal
 import socket
 import ssl
 import subprocess
@@ -30,6 +31,7 @@ class Proxy:
     """A proxy at port 443 of loopback. All three servers of the recipe are the same one."""
 
     name: str
+    orderly_stop = signal.SIGTERM
 
     def __init__(self, folder: Path) -> None:
         self.folder, self.access_log = folder, folder / "access.log"
@@ -50,7 +52,7 @@ class Proxy:
         recipe = MANUAL.read_text().partition(f"```{self.name}\n")[2].partition("```")[0]
         command = self.configure(replaced(recipe, r"127\.0\.0\.1:748\d", f"127.0.0.1:{server_port}"))
         environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder)}
-        with running(Process(command, self.folder / "proxy.log", cwd=self.folder, env=environment), self.is_ready):
+        with running(Process(command, self.folder / "proxy.log", cwd=self.folder, env=environment), self.is_ready, self.orderly_stop):
             yield
 
     def is_ready(self) -> bool:
@@ -70,6 +72,8 @@ class Proxy:
 
 class Nginx(Proxy):
     name = "nginx"
+    # SIGTERM would drop the log entries of the connections that nginx is still closing.
+    orderly_stop = signal.SIGQUIT
 
     def configure(self, recipe: str) -> list[str]:
         recipe = replaced(recipe, r"/etc/letsencrypt/\S+/fullchain\.pem", "cert.pem")

@@ -20,14 +20,15 @@ def client_address(seed: int) -> str:
 
 
 @contextlib.contextmanager
-def running(process: Process, is_ready: Callable[[], object]) -> Iterator[None]:
-    """Fails if the process ends within the block."""
+def running(process: Process, is_ready: Callable[[], object], orderly_stop: int = signal.SIGTERM) -> Iterator[None]:
+    """Fails if the process ends within the block, or does not end after the signal `orderly_stop`."""
     with process:
         process.wait_until(is_ready, f"{process.log.stem} is ready")
         yield
         process.require_alive()
         # A program that stops in order writes the rest of its log.
-        assert process.stop() != -signal.SIGKILL, f"{process.log.stem} does not stop"
+        process.send_signal(orderly_stop)
+        process.wait(TIMEOUT)
 
 
 class Starling:
