@@ -33,6 +33,8 @@ TIMEOUT_SECONDS = 300
 IDLE_SECONDS = 10
 # The replica's clock ticks even in an idle server.
 IDLE_SHARE = 0.02
+# A server tries its health every four seconds, which wakes each thread for HTTP. The adaptor does not.
+IDLE_PROBES = 3
 
 Case = tuple[Port, Stage]
 
@@ -142,12 +144,13 @@ class LeakCheck:
             self.judge(f"{process.name}, timeouts", growth, BURST_TOLERANCE)
 
     def check_idle(self) -> None:
-        before = [(process.child.processor_seconds(), process.loop_nanoseconds()) for process in self.processes]
+        before = [(process.child.processor_seconds(), process.loop_sleeps()) for process in self.processes]
         time.sleep(IDLE_SECONDS)
-        for process, (seconds, nanoseconds) in zip(self.processes, before, strict=True):
-            share, loops = (process.child.processor_seconds() - seconds) / IDLE_SECONDS, process.loop_nanoseconds() - nanoseconds
-            print(f"{process.name}, idle: {share:.1%} of a core, and {loops} ns in the threads for HTTP", flush=True)
-            if share > IDLE_SHARE or loops > 0:
+        for process, (seconds, sleeps) in zip(self.processes, before, strict=True):
+            share = (process.child.processor_seconds() - seconds) / IDLE_SECONDS
+            wakes = max(now - then for now, then in zip(process.loop_sleeps(), sleeps, strict=True))
+            print(f"{process.name}, idle: {share:.1%} of a core, and {wakes} wake-ups of a thread for HTTP", flush=True)
+            if share > IDLE_SHARE or wakes > (0 if process.name == "adaptor" else IDLE_PROBES):
                 self.failures.append(f"{process.name} works while it is idle")
 
 

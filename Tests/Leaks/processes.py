@@ -55,15 +55,15 @@ class Process:
         self.child.require_alive()
         return len(list((self.folder / "fd").iterdir()))
 
-    def loop_nanoseconds(self) -> int:
-        """The processor time of the threads that serve HTTP connections."""
-        times = []
-        for thread in (self.folder / "task").iterdir():
+    def loop_sleeps(self) -> list[int]:
+        """How often each thread that serves HTTP connections has gone to sleep."""
+        counts = []
+        for thread in sorted((self.folder / "task").iterdir()):
             with contextlib.suppress(FileNotFoundError, ProcessLookupError):
                 if (thread / "comm").read_text().startswith("http-"):
-                    times.append(int((thread / "schedstat").read_text().split()[0]))
-        assert times, f"{self.name} has no thread for HTTP"
-        return sum(times)
+                    counts.append(int((thread / "status").read_text().partition("\nvoluntary_ctxt_switches:")[2].split()[0]))
+        assert counts, f"{self.name} has no thread for HTTP"
+        return counts
 
 
 def start_server(program: Program, name: str, peer_port: int, options: str, cleanup: contextlib.ExitStack) -> Process:
