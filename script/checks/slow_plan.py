@@ -86,9 +86,10 @@ def problem_jobs() -> list[Job]:
     upgrade = f'old=$({UNPACK} {last}) && {run} --scene rolling-upgrade --old-program "$old"'
     return [
         Job("problems/slow", f"{run} --part slow", needs=RELEASE, is_timed=True),
-        Job("problems/overload", f"{run} --part alone", Kind.LOAD, RELEASE, is_timed=True),
+        Job("problems/overload", f"{run} --part alone", Kind.EXCLUSIVE, RELEASE, is_timed=True),
         Job("problems/upgrade", upgrade, Kind.WAITING, RELEASE, (released_program(last),), is_timed=True),
-        Job("problems/real-time", f"{run} --real-time --part quick --part slow", Kind.WAITING, RELEASE, is_timed=True),
+        # It runs about a hundred servers at once. Beside other jobs, they are really slow, and rightly tell of it.
+        Job("problems/real-time", f"{run} --real-time --part quick --part slow", Kind.EXCLUSIVE, RELEASE, is_timed=True),
     ]
 
 
