@@ -4,7 +4,6 @@ import contextlib
 import json
 import os
 import re
-import signal
 import socket
 import ssl
 import subprocess
@@ -31,7 +30,6 @@ class Proxy:
     """A proxy at port 443 of loopback. All three servers of the recipe are the same one."""
 
     name: str
-    orderly_stop = signal.SIGTERM
 
     def __init__(self, folder: Path) -> None:
         self.folder, self.access_log = folder, folder / "access.log"
@@ -52,8 +50,10 @@ class Proxy:
         recipe = MANUAL.read_text().partition(f"```{self.name}\n")[2].partition("```")[0]
         command = self.configure(replaced(recipe, r"127\.0\.0\.1:748\d", f"127.0.0.1:{server_port}"))
         environment = {"PATH": os.environ["PATH"], "HOME": str(self.folder)}
-        with running(Process(command, self.folder / "proxy.log", cwd=self.folder, env=environment), self.is_ready, self.orderly_stop):
+        with running(Process(command, self.folder / "proxy.log", cwd=self.folder, env=environment), self.is_ready):
             yield
+            # nginx logs a connection's last request only once it has seen the client close. One more handshake comes after that.
+            self.is_ready()
 
     def is_ready(self) -> bool:
         with self.connect("127.0.0.1"):
@@ -72,8 +72,6 @@ class Proxy:
 
 class Nginx(Proxy):
     name = "nginx"
-    # SIGTERM would drop the log entries of the connections that nginx is still closing.
-    orderly_stop = signal.SIGQUIT
 
     def configure(self, recipe: str) -> list[str]:
         recipe = replaced(recipe, r"/etc/letsencrypt/\S+/fullchain\.pem", "cert.pem")

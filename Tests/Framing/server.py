@@ -20,15 +20,14 @@ def client_address(seed: int) -> str:
 
 
 @contextlib.contextmanager
-def running(process: Process, is_ready: Callable[[], object], orderly_stop: int = signal.SIGTERM) -> Iterator[None]:
-    """Fails if the process ends within the block, or does not end after the signal `orderly_stop`."""
+def running(process: Process, is_ready: Callable[[], object]) -> Iterator[None]:
+    """Fails if the process ends within the block."""
     with process:
         process.wait_until(is_ready, f"{process.log.stem} is ready")
         yield
         process.require_alive()
         # A program that stops in order writes the rest of its log.
-        process.send_signal(orderly_stop)
-        process.wait(TIMEOUT)
+        assert process.stop() != -signal.SIGKILL, f"{process.log.stem} does not stop"
 
 
 class Starling:
