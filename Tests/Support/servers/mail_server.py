@@ -66,6 +66,7 @@ class MailServer(ThreadingTCPServer):
         self.is_busy = False
         self.block: Block | None = None
         self.unknown_addresses: set[str] = set()
+        self.busy_addresses: set[str] = set()
         # Logins count only if they succeed.
         self.logins = self.refusals = self.hang_ups = 0
         self.logins_left = self.mails_left = math.inf
@@ -94,6 +95,8 @@ class MailServer(ThreadingTCPServer):
                 reply = "454 4.7.0 Too many login attempts, please try again later"
             elif step == "RCPT" and recipient in self.unknown_addresses:
                 reply = f"550 5.1.1 <{recipient}>: Recipient address rejected: User unknown"
+            elif step == "RCPT" and recipient in self.busy_addresses:
+                reply = f"450 4.2.1 <{recipient}>: Mailbox is busy"
             elif step == "DATA" and self.mails_left < 1:
                 reply = "550 5.4.5 Daily user sending limit exceeded"
             else:

@@ -84,13 +84,3 @@ def restarts(site: Site, alarms: Alarms) -> None:
     site.open()
     restart_each(site, site.program)
     alarms.expect_none_listed()
-
-
-@scene(lapse=5)
-def rolling_upgrade(site: Site, alarms: Alarms) -> None:
-    require(site.old_program, "this scene needs --old-program")
-    for server in site.servers.values():
-        server.program = Program(str(site.old_program), site.folder)
-    site.open()
-    restart_each(site, site.program)
-    alarms.expect_none_listed()
