@@ -23,6 +23,20 @@ struct ProgressTests {
         #expect(progress.next == LogIndex(6))
     }
 
+    @Test("If the logs differ in many terms, only the first probe after a rejection has entries")
+    func manyRejections() {
+        var progress = Progress(id: NodeID(2), next: LogIndex(9), now: now)
+        for _ in 0..<2 {
+            let asks = [7, 5, 3 as UInt64].map {
+                progress.retreat(to: LogIndex($0), now: now)
+                return progress.mustAskFirst(bytes: 10)
+            }
+            #expect(asks == [false, true, true])
+            progress.accept(LogIndex(2), sentAt: 1, base: .zero)
+            #expect(!progress.mustAskFirst(bytes: 10))
+        }
+    }
+
     @Test("The pipeline is bounded in requests and in bytes, and acceptances make room")
     func window() {
         var progress = Progress(id: NodeID(2), next: LogIndex(1), now: now)

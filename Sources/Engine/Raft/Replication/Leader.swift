@@ -92,8 +92,7 @@ extension Node {
                 from: progress[i].next, through: log.last, maximumBytes: settings.maximumRequestBytes,
                 skipsOversized: isPlanted(.skipOversizedEntry))
             var bytes = batch.reduce(0) { $0 + $1.payload.count }
-            // Before a large batch, check that the logs agree. Otherwise heartbeats would have to wait for entries that may be useless.
-            if progress[i].state == .probe, bytes > Progress.promptBytes {
+            if progress[i].mustAskFirst(bytes: bytes) {
                 batch = []
                 bytes = 0
             }

@@ -70,6 +70,8 @@ struct Progress: Sendable {
     private(set) var acceptedSentAt: UInt64 = 0
     /// When the leader last went back. It has sent all entries anew since then, so only the rejection of a later request counts.
     private var retreatedAt: MonotonicTime?
+    /// How often the leader has gone back since the logs last agreed.
+    private var retreats = 0
 
     init(id: NodeID, next: LogIndex, now: MonotonicTime) {
         self.id = id
@@ -86,6 +88,12 @@ struct Progress: Sendable {
             inflight.count < settings.maximumInflightRequests && inflightBytes < settings.maximumInflightBytes
         case .snapshot: false
         }
+    }
+
+    /// Whether to check that the logs agree before these bytes of entries are sent. Heartbeats would have to wait for a large batch, which may be
+    /// useless. And logs that differ in many terms need a probe for each, so only the first one after a rejection repeats the entries.
+    func mustAskFirst(bytes: Int) -> Bool {
+        state == .probe && (bytes > Progress.promptBytes || retreats > 1)
     }
 
     /// Whether to collect entries for a moment, because half of the allowed requests are in flight to a member that commits do not wait for.
@@ -161,6 +169,7 @@ struct Progress: Sendable {
     /// Tries again from `index`. If the member had acknowledged more than that, it has lost a part of its log, and only the rest counts.
     mutating func retreat(to index: LogIndex, now: MonotonicTime) {
         retreatedAt = now
+        retreats += 1
         match = min(match, index.previous)
         enter(.probe, next: index)
         pushIsDue = true
@@ -184,6 +193,7 @@ struct Progress: Sendable {
     private mutating func enter(_ state: State, next: LogIndex) {
         self.state = state
         self.next = next
+        if state != .probe { retreats = 0 }
         probeIsOut = false
         awaitedSnapshot = nil
         inflight.removeAll(keepingCapacity: true)
