@@ -137,11 +137,25 @@ struct TupleFileTests {
             }
         }
         world.servers[leader].snapshotDiskFails = true
-        run(seconds: 30)
+        run(seconds: 15)
         #expect(world.servers[leader].snapshotsToTake.map(\.needsFull) == [false, true, false])
         #expect(!world.servers[leader].replica.isFullSnapshotComing)
-        run(seconds: 40)
+        run(seconds: 10)
         #expect(world.servers[leader].replica.newestFullSnapshotIndex > .zero)
+    }
+
+    @Test("Full snapshots that keep failing are tried less often, but at least once a minute")
+    func failingFullSnapshots() {
+        var (world, leader) = world()
+        moveAll(leader, &world)
+        var tries: [Int] = []
+        for second in 0..<190 {
+            world.servers[leader].snapshotDiskFails = true
+            world.pass(leader) { $0.takeSnapshot(full: true) }
+            world.run(milliseconds: 1_000)
+            if world.servers[leader].snapshotsToTake.count(where: \.needsFull) > tries.count { tries.append(second) }
+        }
+        #expect(zip(tries, tries.dropFirst()).map { ($1 - $0 + 5) / 10 * 10 } == [20, 40, 60, 60])
     }
 
     @Test("A backup that waits for a move is on its way, and gets the next snapshot")

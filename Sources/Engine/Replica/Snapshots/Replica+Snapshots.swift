@@ -6,7 +6,7 @@ import TupleSpace
 extension Replica {
     // MARK: - Taking a snapshot
 
-    /// After a failure, a full snapshot pauses so many times as long as a thin one.
+    /// After each failure in a row, a full snapshot pauses longer: at most so many times as long as a thin one.
     private static let pausesOfFullSnapshot: UInt64 = 6
 
     mutating func considerSnapshot() {
@@ -84,7 +84,9 @@ extension Replica {
             snapshots.appliedBytes = max(settings.snapshotBytes, snapshots.newestBytes) * 2
             snapshots.notBefore = now.advanced(byMilliseconds: settings.snapshotRetryMilliseconds)
             if taken?.isFull == true, machine.tupleFile != nil {
-                let pause = Self.pausesOfFullSnapshot * settings.snapshotRetryMilliseconds
+                snapshots.fullFailures += 1
+                let pause =
+                    min(2 * snapshots.fullFailures, Self.pausesOfFullSnapshot) * settings.snapshotRetryMilliseconds
                 snapshots.fullNotBefore = now.advanced(byMilliseconds: pause)
             }
             return

@@ -21,6 +21,8 @@ struct SnapshotState: Sendable {
     var notBefore = MonotonicTime.zero
     /// A disk without room for a full snapshot may have room for thin ones, which must not wait.
     var fullNotBefore = MonotonicTime.zero
+    /// How many full snapshots have failed since the last good one.
+    var fullFailures: UInt64 = 0
     /// The bytes that were applied since the last snapshot.
     var appliedBytes = 0
     /// The commands that were answered since the last snapshot. Nearly all commands are.
@@ -69,7 +71,7 @@ struct SnapshotState: Sendable {
         newest = metadata
         isNewestDamaged = false
         isNewestFull = isFull
-        if isFull { isFullWanted = false }
+        if isFull { (isFullWanted, fullFailures) = (false, 0) }
     }
 
     mutating func beginCounting() {
