@@ -195,6 +195,7 @@ struct SimulateCommand: AsyncParsableCommand {
         var text = "\(failures.count == 1 ? "a seed fails" : "\(failures.count, "seed") fail"): \(numbers)"
         if let first = failures.first {
             let options = runOptions.simulation
+            Terminal.progress("seed \(first.seed) fails; finding the faults that it needs can take minutes\n")
             let shrunk = Simulator.shrink(seed: first.seed, options: options) ?? first
             text += "\n\(shrunk.description)\nas it was found: "
             text += "starling simulate --seed \(first.seed)\(options.arguments) --trace 200"
