@@ -40,7 +40,9 @@ import TupleSpace
         (status.leader, status.isDiskFull, status.overload) = (nil, true, .load)
         status.cluster.isCutOff = true
         #expect(failed(status, for: .ready).isEmpty && failed(status).count == 3)
-        status.leader = NodeID(2)
+        (status.leader, status.timeUnheardByLeader) = (NodeID(2), .seconds(9))
+        #expect(failed(status, for: .ready).isEmpty, "an overload can delay every follower's messages")
+        status.timeUnheardByLeader = .seconds(10)
         #expect(failed(status, for: .ready).map { $0.prefix { $0 != ":" } } == ["is-heard"])
     }
 

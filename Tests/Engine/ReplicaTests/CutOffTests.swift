@@ -58,6 +58,11 @@ struct CutOffTests {
         let late = world.command(follower, write(2), 2)
         #expect(world.failure(follower, late) == .noLeader, "it is refused at once, and certainly not done")
         #expect(!world.servers[other].replica.isCutOff)
+        world.run(milliseconds: 9_000)
+        #expect(
+            world.servers.indices.filter { world.servers[$0].replica.timeUnheardByLeader > 10_000_000_000 } == [
+                follower
+            ])
         world.heal()
         // A status there, and one back.
         world.run(milliseconds: 600)

@@ -12,6 +12,8 @@ import Raft
 enum ServerChecks {
     /// A server counts as caught up unless it has lacked an entry of its leader for this long.
     static let caughtUpWithin = Duration.seconds(10)
+    /// A server counts as heard unless its leader has missed it for this long. An overload can delay all followers' messages by seconds.
+    static let heardWithin = Duration.seconds(10)
     /// How long a server that has just started waits to hear from every member. It then considers silent members dead.
     static let hearsAllWithin = Duration.seconds(5)
 
@@ -20,7 +22,7 @@ enum ServerChecks {
         // that could be the only member able to lead.
         let unheard = status.cluster.members.filter { $0.silentMilliseconds == nil }.map(\.name)
         let hasHeardAll = unheard.isEmpty || uptime > hearsAllWithin
-        let isIgnored = status.leader != nil && status.cluster.isCutOff
+        let isIgnored = status.timeUnheardByLeader >= heardWithin
         return [
             HealthCheck(
                 .hasLeader, only: .writes,

@@ -74,6 +74,8 @@ package struct ServerStatus: Sendable {
     package var mayVote = true
     /// How long this server has lacked an entry that its leader has applied.
     package var timeBehindLeader = Duration.zero
+    /// How long its leader has not heard this server.
+    package var timeUnheardByLeader = Duration.zero
     /// The probes that have not come back, or have met an error.
     package var failedProbes: [CheckName: String] = [:]
     /// Whether this server waits for a peer's snapshot, because its own state is damaged.

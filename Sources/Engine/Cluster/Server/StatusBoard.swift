@@ -124,6 +124,7 @@ final class StatusBoard: Sendable {
             status.droppedFrames = dropped
             status.certificateExpires = transport.certificateExpires
             status.timeBehindLeader = .nanoseconds(replica.timeBehindLeader)
+            status.timeUnheardByLeader = .nanoseconds(replica.timeUnheardByLeader)
             status.cluster.memoryShare = SiteCondition.share(status.memoryUse, of: status.memoryLimit)
             status.cluster.postShare = SiteCondition.share(status.diskUse, of: status.diskLimit)
             return findings.withLock { $0.enter(into: &status) }

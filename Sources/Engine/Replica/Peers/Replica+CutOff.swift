@@ -19,13 +19,14 @@ extension Replica {
     /// Whether, for longer than an election takes, this server has known no leader, or its leader has not heard it.
     public var isCutOff: Bool {
         guard raft.role != .leader else { return false }
-        let silence =
-            if let leader = raft.leader {
-                peers.unheard(by: leader, since: startedAt, at: now)
-            } else {
-                now.since(leaderlessSince)
-            }
+        let silence = raft.leader == nil ? now.since(leaderlessSince) : timeUnheardByLeader
         return silence >= settings.cutOffMilliseconds * 1_000_000
+    }
+
+    /// The nanoseconds for which the leader says that it has not heard this server; 0 unless another server leads.
+    public var timeUnheardByLeader: UInt64 {
+        guard let leader = raft.leader, leader != id else { return 0 }
+        return peers.unheard(by: leader, since: startedAt, at: now)
     }
 
     var lateness: Lateness {
