@@ -77,9 +77,10 @@ actor TestSocket {
         }
     }
 
-    /// The next text that has these words; nil if the connection ends before.
+    /// The next text that has these words; nil if the connection ends before. Answers pings, as clients do.
     func text(with words: String) async -> String? {
         while let frame = await next() {
+            if frame.opcode == Self.ping { try? await send(Self.pong, frame.payload) }
             if frame.opcode == Self.textual, frame.text.contains(words) { return frame.text }
         }
         return nil
