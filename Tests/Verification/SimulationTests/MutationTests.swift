@@ -53,7 +53,7 @@ struct MutationTests {
         }
     }
 
-    @Test("A failing seed shrinks to a few faults, and is reported in readable lines")
+    @Test("A failing seed shrinks to the faults that it needs, and is reported in readable lines")
     func shrinks() throws {
         let mutation = try #require(KnownMutation.named("voteTwice")?.first)
         let options = mutation.huntOptions()
@@ -63,7 +63,13 @@ struct MutationTests {
         let seed = found.seed
         let shrunk = try #require(Simulator.shrink(seed: seed, options: options, traceLines: 40, runs: 200))
         #expect(shrunk.invariant == found.invariant)
-        #expect(shrunk.options.onlyFaults.map { $0.count <= 4 } ?? false, "\(shrunk)")
+        let kept = try #require(shrunk.options.onlyFaults)
+        #expect(kept.count < Simulator.run(seed: seed, options: options).faultCount / 2, "\(shrunk)")
+        for fault in kept {
+            var fewer = shrunk.options
+            fewer.onlyFaults = kept.subtracting([fault])
+            #expect(Simulator.run(seed: seed, options: fewer).failure == nil, "fault \(fault) is needless")
+        }
         #expect(shrunk.options.faultMilliseconds <= options.faultMilliseconds)
         #expect(!shrunk.trace.isEmpty && shrunk.trace.count <= 40)
         #expect(shrunk.schedule.count <= 12)
