@@ -149,7 +149,7 @@ struct TupleFileTests {
         var (world, leader) = world()
         moveAll(leader, &world)
         var tries: [Int] = []
-        for second in 0..<190 {
+        for second in 0..<210 {
             world.servers[leader].snapshotDiskFails = true
             world.pass(leader) { $0.takeSnapshot(full: true) }
             world.run(milliseconds: 1_000)
