@@ -76,13 +76,13 @@ class Alarms:
         self.expect_told(count, channels, logs)
 
     @contextmanager
-    def repair(self, channels: Collection[str] = CHANNELS) -> Iterator[None]:
-        """The block ends the latest fault."""
+    def repair(self, channels: Collection[str] = CHANNELS, next_attempt: float = 0) -> Iterator[None]:
+        """The block ends the latest fault. `next_attempt` has the most seconds until the site tries again, if it pauses."""
         self.expect_no_more()
         began = time.monotonic()
         yield
-        self.expect_none_listed()
-        self.expect_solved(began, channels)
+        self.expect_none_listed(next_attempt)
+        self.expect_solved(began, channels, next_attempt)
 
     # The steps of a fault
 
@@ -93,8 +93,8 @@ class Alarms:
     def listed(self, kind: str) -> list[Any]:
         return [problem for problem in self.site.problems() if problem["kind"] == kind]
 
-    def expect_none_listed(self) -> None:
-        self.wait(lambda: not self.site.problems(), "no problem is listed", self.site.pace.slack)
+    def expect_none_listed(self, next_attempt: float = 0) -> None:
+        self.wait(lambda: not self.site.problems(), "no problem is listed", next_attempt + self.site.pace.slack)
         self.wait(lambda: not any(self.site.problem_counts().values()), "the metric counts no problem", SETTLING)
         self.wait(lambda: self.site.command("cluster", "status", "--check").returncode == 0, "`cluster status --check` passes", SETTLING)
 
@@ -124,8 +124,9 @@ class Alarms:
         self.expect(alarm.news, alarm.began, self.site.pace.delay_of(alarm.kind))
         alarm.seconds.setdefault("told", time.monotonic() - alarm.began)
 
-    def expect_solved(self, since: float, channels: Collection[str] = CHANNELS) -> None:
-        self.expect([News(told.title, True, channels, told.logs) for told in self.latest.news], since, self.site.pace.delay)
+    def expect_solved(self, since: float, channels: Collection[str] = CHANNELS, next_attempt: float = 0) -> None:
+        solved = [News(told.title, True, channels, told.logs) for told in self.latest.news]
+        self.expect(solved, since, self.site.pace.delay, next_attempt)
         self.latest.seconds["solved"] = time.monotonic() - since
 
     def expect_shown(self, problems: list[Any]) -> None:
@@ -143,10 +144,10 @@ class Alarms:
 
     # Messages
 
-    def expect(self, news: list[News], since: float, delay: float) -> None:
+    def expect(self, news: list[News], since: float, delay: float, next_attempt: float = 0) -> None:
         """The news must come after the delay, and within the slack after that. All of them have the same channels."""
         self.news += news
-        deadline = since + delay + self.site.pace.slack
+        deadline = since + next_attempt + delay + self.site.pace.slack
         for channel in news[0].channels:
             self.wait(partial(self.has_arrived, channel), f"'{news[0]}' arrives by {channel}", deadline - time.monotonic())
         if "mail" in news[0].channels:

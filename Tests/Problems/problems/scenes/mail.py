@@ -10,6 +10,8 @@ from ..site import Site
 
 BLOCK = Block("END", "550 5.4.6 Unusual sending activity detected")
 ADDRESS = "bob@example.org"
+# The manual promises an attempt at least this often, in seconds.
+LONGEST_PAUSE = 900
 
 
 @scene("mail-paused")
@@ -27,7 +29,7 @@ def blocked_mailbox(site: Site, alarms: Alarms) -> None:
     require("paused since" in status and BLOCK.reply in status, f"`admin mail status` does not explain the pause: {status}")
     site.admin.open("/admin/mail")
     site.admin.expect(BLOCK.reply)
-    with alarms.repair():
+    with alarms.repair(next_attempt=LONGEST_PAUSE / site.pace.lapse):
         site.mail.block = None
         alarms.news[-1].channels = CHANNELS
     require(sum(mail.recipient == ADDRESS for mail in site.mail.accepted) == 1, "bob has not got exactly one mail")
