@@ -148,14 +148,16 @@ struct TupleFileTests {
     func failingFullSnapshots() {
         var (world, leader) = world()
         moveAll(leader, &world)
+        world.command(leader, post(21), 21)
+        world.settle()
         var tries: [Int] = []
-        for second in 0..<210 {
+        for second in 0..<190 {
             world.servers[leader].snapshotDiskFails = true
             world.pass(leader) { $0.takeSnapshot(full: true) }
             world.run(milliseconds: 1_000)
             if world.servers[leader].snapshotsToTake.count(where: \.needsFull) > tries.count { tries.append(second) }
         }
-        #expect(zip(tries, tries.dropFirst()).map { ($1 - $0 + 5) / 10 * 10 } == [20, 40, 60, 60])
+        #expect(zip(tries, tries.dropFirst()).map { ($1 - $0 + 5) / 10 * 10 } == [20, 40, 60, 60], "\(tries)")
     }
 
     @Test("A backup that waits for a move is on its way, and gets the next snapshot")
