@@ -84,12 +84,14 @@ def server_jobs() -> list[Job]:
 def problem_jobs() -> list[Job]:
     run, last = f"Tests/Problems/run {PROGRAM}", short_plan.LAST_RELEASE
     upgrade = f'old=$({UNPACK} {last}) && {run} --scene rolling-upgrade --old-program "$old"'
+    real_time = f"{run} --real-time --part quick --part slow"
     return [
         Job("problems/slow", f"{run} --part slow", needs=RELEASE, is_timed=True),
         Job("problems/overload", f"{run} --part alone", Kind.EXCLUSIVE, RELEASE, is_timed=True),
         Job("problems/upgrade", upgrade, Kind.WAITING, RELEASE, (released_program(last),), is_timed=True),
         # It runs about a hundred servers at once. Beside other jobs, they are really slow, and rightly tell of it.
-        Job("problems/real-time", f"{run} --real-time --part quick --part slow", Kind.EXCLUSIVE, RELEASE, is_timed=True),
+        # Its longest scene waits four times for five minutes, and may be the last of fifty sites to start.
+        Job("problems/real-time", real_time, Kind.EXCLUSIVE, RELEASE, is_timed=True, timeout_seconds=3600),
     ]
 
 
