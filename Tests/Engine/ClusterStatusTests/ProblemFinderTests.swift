@@ -46,6 +46,8 @@ struct ProblemFinderTests {
         case .backupFailed: status.site?.backups.backupError = "secret"
         case .backupTrial: status.site?.backups.trialError = "secret"
         case .backupSameDisk: status.site?.backups.isOnSameDisk = true
+        case .backupKept: status.site?.backups.keptLonger = "secret"
+        case .backupPublic: status.site?.backups.openBucket = "secret"
         case .mailPaused: status.site?.mailPause = .init(remedy: "Wait.", reply: "451 later")
         case .rolledBack: status.site?.backups.isRolledBack = true
         case .backupOld: status.site?.backups.missing = .old(days: 3)
@@ -63,6 +65,16 @@ struct ProblemFinderTests {
         let problem = try #require(status.siteProblems.first)
         #expect(
             !"\(problem.title) \(problem.consequence) \(problem.remedy) \(problem.command ?? "")".contains("secret"))
+    }
+
+    @Test("Backups that stay are a warning, and an open bucket is not") func backups() {
+        var status = ClusterStatus.sample()
+        status.site?.backups.keptLonger = "no right to delete"
+        status.site?.backups.openBucket = "strangers can read it"
+        let found = status.siteProblems
+        #expect(found.map(\.detail) == ["strangers can read it", "no right to delete"])
+        #expect(found.map(\.isWarning) == [false, true])
+        #expect(found.allSatisfy { $0.kind.page == "/admin/backups" && !$0.kind.concernsVisitors })
     }
 
     @Test("An overload and a stop are no problems") func overload() {

@@ -181,6 +181,7 @@ struct ProblemFinder {
             site.backupError.map(SiteProblem.failedBackup) ?? site.logCopyError.map(SiteProblem.failedLogCopy),
             site.trialError.map(SiteProblem.failedTrial), site.missing.map(SiteProblem.missingBackup),
             site.isOnSameDisk ? SiteProblem.backupsOnSameDisk : nil, site.isRolledBack ? SiteProblem.rolledBack : nil,
+            site.keptLonger.map(SiteProblem.keptBackups), site.openBucket.map(SiteProblem.openBucket),
         ].compactMap { $0 }
     }
 }

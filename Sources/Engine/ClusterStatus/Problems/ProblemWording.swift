@@ -321,6 +321,25 @@ extension SiteProblem {
         ).with(command: "sudo starling setup --backups /mnt/DISK/starling", isWarning: true)
     }
 
+    static func keptBackups(_ reason: String) -> Self {
+        Self(
+            .backupKept, Phrase("Old backups stay longer than planned"),
+            consequence: Phrase("Deleted posts and accounts are still in them."),
+            remedy: Phrase(
+                "This ends by itself after enough nights with a good backup, unless the page Backups names another cause. If a bucket refuses deletions, give its key the right to delete."
+            )
+        ).with(detail: reason, isWarning: true)
+    }
+
+    /// Only the detail says that strangers can read the bucket, because they can read the other words, too.
+    static func openBucket(_ finding: String) -> Self {
+        Self(
+            .backupPublic, Phrase("The bucket for backups is refused"),
+            consequence: Phrase("The servers write nothing there until its settings are corrected."),
+            remedy: Phrase("The page Backups has the reason, and says what to change. Do that at once.")
+        ).with(detail: finding)
+    }
+
     static var rolledBack: Self {
         Self(
             .rolledBack, Phrase("The site was put back to an earlier state"),

@@ -32,6 +32,10 @@ package struct SiteFacts: Sendable, Equatable {
         package var backupError: String?
         package var logCopyError: String?
         package var trialError: String?
+        /// Why old backups stay longer than planned; nil if none does.
+        package var keptLonger: String?
+        /// The bucket for backups that strangers can read, and how a server has found that out.
+        package var openBucket: String?
         /// Whether a single server has its backups on its own disk, and no admin has accepted that.
         package var isOnSameDisk = false
         /// Whether the servers were put back to an earlier state, and no admin has confirmed that.

@@ -17,6 +17,7 @@ package struct SiteProblem: Sendable, Equatable {
         case memory
         case roomForPosts = "room-for-posts"
         case certificate
+        case backupPublic = "backup-public"
         case filesLost = "files-lost"
         case objectStore = "object-store"
         case mailPaused = "mail-paused"
@@ -28,6 +29,7 @@ package struct SiteProblem: Sendable, Equatable {
         case backupTrial = "backup-trial"
         case backupOld = "backup-old"
         case backupSameDisk = "backup-same-disk"
+        case backupKept = "backup-kept"
         case filesScarce = "files-scarce"
         case serverStarting = "server-starting"
 
@@ -41,7 +43,7 @@ package struct SiteProblem: Sendable, Equatable {
                 .roomForPosts, .filesLost, .diskSlow, .filesScarce, .serverStarting:
                 true
             case .portClosed, .dnsRecords, .diskSpace, .certificate, .objectStore, .clock, .logBlocked, .backupFailed,
-                .backupTrial, .backupOld, .backupSameDisk, .rolledBack, .mailPaused:
+                .backupTrial, .backupOld, .backupSameDisk, .backupKept, .backupPublic, .rolledBack, .mailPaused:
                 false
             }
         }
@@ -52,7 +54,8 @@ package struct SiteProblem: Sendable, Equatable {
         }
 
         package var concernsBackups: Bool {
-            [.rolledBack, .backupFailed, .backupTrial, .backupOld, .backupSameDisk].contains(self)
+            [.rolledBack, .backupFailed, .backupTrial, .backupOld, .backupSameDisk, .backupKept, .backupPublic]
+                .contains(self)
         }
     }
 
@@ -84,8 +87,7 @@ package struct SiteProblem: Sendable, Equatable {
                 ([kind.rawValue] + servers).joined(separator: " ")
             case .noLeader, .twoSites, .siteClosed, .upgradeUnfinished, .memory, .roomForPosts, .certificate,
                 .dnsRecords, .filesLost, .objectStore, .diskSlow, .backupFailed, .backupTrial, .backupOld,
-                .backupSameDisk,
-                .rolledBack, .filesScarce, .mailPaused:
+                .backupSameDisk, .backupKept, .backupPublic, .rolledBack, .filesScarce, .mailPaused:
                 kind.rawValue
             }
     }
