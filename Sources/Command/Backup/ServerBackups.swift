@@ -27,9 +27,9 @@ final class ServerBackups: SiteBackups {
     }
 
     private let setting: BackupSetting
-    private let server: Server
-    private let data: String
-    private let log: ServerLog
+    let server: Server
+    let data: String
+    let log: ServerLog
     private let onRestart: @Sendable () -> Void
     private let copier: LogCopier
     private let state = Mutex(State())
@@ -45,7 +45,7 @@ final class ServerBackups: SiteBackups {
         copier = LogCopier(to: setting.place, from: server)
     }
 
-    private var location: BackupPlace { setting.place }
+    var location: BackupPlace { setting.place }
     private var trial: NightlyTrial { NightlyTrial(setting: setting, source: server, scratch: data + "/trial-restore") }
 
     var place: String { "\(location)" }
@@ -238,33 +238,6 @@ final class ServerBackups: SiteBackups {
             if state.second?.path == path { state.second?.isBusy = false }
             state.secondResult = (history, result)
         }
-    }
-
-    // MARK: - Restoring
-
-    func histories() async throws -> [HistoryEnd] {
-        try await HistoryChoice(place: location, catalog: BackupCatalog(of: location)).offers()
-    }
-
-    func restore(_ name: String, to goal: RestoreGoal) async throws {
-        guard server.status.cluster.members.count == 1 else {
-            throw CLIError(.failed, "a backup is restored to one new server: add the others afterwards")
-        }
-        let staged = StagedRestore(data: data)
-        try staged.begin()
-        defer { staged.removeScratch() }
-        let search = RestoreSearch(
-            place: location, scratch: staged.scratchPath, tell: { [log] in log.say($0) }, warn: warn)
-        let found = try await search.find(name, goal)
-        let missing = try await found.restorePictures(from: location, to: staged.workPath)
-        if !missing.isEmpty { log.warn("the backup \(found.backup) lacks \(BackupPictures.count(missing.count))") }
-        for sentence in found.reach.sentences { log.warn(sentence.description) }
-        try await found.restore(
-            to: staged.workPath, cluster: server.cluster,
-            own: server.plan.own.member(id: NodeID(.random(in: 1 ... .max))),
-            holder: "pid \(getpid()), a restore")
-        try await blocking { () throws in try staged.complete() }
-        log.say("the backup \(found.backup) is restored: the server starts again with it")
     }
 
     // MARK: - Downloads

@@ -243,36 +243,6 @@ struct CopiedLogTests {
         #expect(try await site.log().files == files)
     }
 
-    @Test(
-        "Of two histories that went on at once, the one with the last post is offered first",
-        arguments: [("", false), ("site", false), ("copy", true), ("copy site", false), ("site copy", true)])
-    func rivals(writers: String, isCopyFirst: Bool) async throws {
-        let site = try Site()
-        try site.backUp()
-        let origin = SiteOrigin(cluster: site.history.site, restored: site.source.now + .seconds(1))
-        let (first, copy) = (site.history, SiteHistory(of: site.history.cluster, settings: [origin.fields]))
-        let name = UserDirectories.name(try site.backUp())
-        let index = BackupIndex(parts: 1, byteCount: 1, history: copy, pictures: [])
-        try await site.folder.files.save(index.bytes, as: name + ".index")
-        try await site.folder.folder?.make("copied-log")
-        var ends = [first: LogIndex(1), copy: LogIndex(2)]
-        // The copy runs longer, and both write settings by themselves.
-        let steps = writers.split(separator: " ").map { ($0 == "site" ? first : copy, BlogSpaces.posts) }
-        for (history, space) in steps + [(first, BlogSpaces.settings), (copy, BlogSpaces.settings)] {
-            site.source.append(to: space)
-            var entry = try #require(site.source.all.last)
-            entry.index = try #require(ends[history]).next
-            ends[history] = entry.index
-            let piece = LogPiece(history: history, first: entry.index, entries: [entry], time: site.source.now)
-                .encoded()
-            try await site.folder.files.save(piece.bytes, as: piece.file.path)
-        }
-        let choice = HistoryChoice(place: site.folder, catalog: try await BackupCatalog(of: site.folder))
-        let offers = try await choice.offers().map(\.history)
-        #expect(offers == (isCopyFirst ? [copy, first] : [first, copy]))
-        #expect(try await choice.hasRival(offers[0]) == (steps.count == 2))
-    }
-
     @Test("A new site with the plan of an earlier one continues neither its backup nor its log")
     func samePlan() async throws {
         let site = try Site()

@@ -89,9 +89,7 @@ final class CountedBackups: SiteBackups {
         return try state.withLock { if $0.fails { throw Full() } else { $0.log } }
     }
     func isGone(_ saved: Backup) async -> Bool { false }
-    func histories() async throws -> [HistoryEnd] { [] }
     func setAwaitsRestore(_ awaits: Bool) { refusesClients.withLock { $0 = awaits } }
-    func restore(_ name: String, to goal: RestoreGoal) async throws {}
     func restart() {}
     func warn(_ sentence: String) { change { $0.warnings.append(sentence) } }
     func open(_ name: String) async throws -> any OpenBlob { BytesInMemory([]) }

@@ -26,7 +26,7 @@ package struct Retention: Equatable, Sendable {
 }
 
 /// The folder or bucket in which a server keeps its backups. The program provides it.
-package protocol SiteBackups: Sendable {
+package protocol SiteBackups: SiteRestores {
     /// The path or address, for people.
     var place: String { get }
     /// Whether the settings name the place. Then there is a backup every night, unless an admin switches that off.
@@ -69,10 +69,6 @@ package protocol SiteBackups: Sendable {
     ///   - isFinal: whether this server stops, and so must not leave the work to another one.
     func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState
 
-    /// Prepares the data of a backup, which replaces this server's own data at its next start.
-    func restore(_ name: String, to goal: RestoreGoal) async throws
-    /// The end of each history that has backups here. The one that the site has continued comes first.
-    func histories() async throws -> [HistoryEnd]
     /// Ends this server, and starts it again.
     func restart()
     /// Makes this server refuse native clients while the site waits for a restore, or serve them again.
