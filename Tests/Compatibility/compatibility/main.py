@@ -19,6 +19,7 @@ from . import (
     old_readers,
     packages,
     recorded,
+    releases,
     routes,
     settings,
     shared_queue,
@@ -57,13 +58,13 @@ def program_in(folder, path, name="home"):
 
 def data_checks(path):
     """Returns the checks of every set of stored data."""
-    for file in sorted((recorded.HERE / "data").glob("*.json.xz")):
-        name = file.name.removesuffix(".json.xz")
+    for name in releases.clusters():
         if name.endswith(unfinished.SETS):
             check, sentence = unfinished.check, f"The work that the cluster {name} left is there, and is done once"
         else:
             check, sentence = stored.check, f"What the cluster {name} stored is there, whole, and is told as it was"
-        yield Check(sentence, f"data/{file.name}", lambda folder, name=name, check=check: check(name, program_in(folder, path), folder))
+        file = f"data/{name}.json.xz"
+        yield Check(sentence, file, lambda folder, name=name, check=check: check(name, program_in(folder, path), folder))
 
 
 def surface_checks(path, release):
@@ -84,10 +85,10 @@ def existing(path):
 
 def recorded_checks(path, modules):
     """Returns the checks against all recordings."""
-    releases = recorded.releases()
-    checks = [check for release in releases for check in surface_checks(path, release)]
-    checks += [queue_check(path, release) for release in releases if (recorded.HERE / release / packages.PACKED).exists()]
-    return [*checks, *data_checks(path), *(library_check(modules, release) for release in releases)]
+    commits = releases.commits()
+    checks = [check for release in commits for check in surface_checks(path, release)]
+    checks += [queue_check(path, release) for release in commits if (recorded.HERE / release / packages.PACKED).exists()]
+    return [*checks, *data_checks(path), *(library_check(modules, release) for release in commits)]
 
 
 def part_of(check):
@@ -102,6 +103,7 @@ def part_of(check):
 
 def run():
     """Checks a program."""
+    releases.require_all()
     parts = sorted({part_of(check) for check in recorded_checks(None, None)})
     parser = argparse.ArgumentParser(prog="run", description="Checks what a program owes to the releases before it.")
     parser.add_argument("program", type=existing, nargs="?", help="the starling program to check")
@@ -112,9 +114,10 @@ def run():
     parser.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
     choice.add_argument("--part", choices=parts, metavar="NAME", help="only this part, one check at a time")
     choice.add_argument("--list-parts", action="store_true", help="only print the names of the parts")
+    choice.add_argument("--list-releases", action="store_true", help="only print the commits of the releases, oldest first")
     arguments = parser.parse_args()
-    if arguments.list_parts:
-        print("\n".join(parts))
+    if arguments.list_parts or arguments.list_releases:
+        print("\n".join(parts if arguments.list_parts else releases.commits()))
         return
     if not arguments.program:
         parser.error("name the starling program")

@@ -9,11 +9,6 @@ HERE = Path(__file__).resolve().parent.parent
 WIDTH = 160
 
 
-def releases():
-    """Those whose surface is recorded, each a folder here."""
-    return sorted(file.parent.name for file in HERE.glob("*/help.json"))
-
-
 def text(value, indent="", before=0):
     """JSON with sorted keys.
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from servers import Failed, finish
 
-from .. import recorded
+from .. import releases
 from ..main import existing
 from ..ordered import Ordered
 from ..runner import Check, Runner
@@ -63,12 +63,13 @@ def compare() -> None:
             except Failed as problem:
                 sys.exit(f"compare: {problem}")
         return
+    releases.require_all()
     # No difference can be intended, and none takes time to find once the states are there.
     runner = Runner(Ordered([]), time_limit=math.inf)
     if arguments.old_program:
         run_seeds(runner, arguments)
     else:
-        for release in recorded.releases():
+        for release in releases.commits():
             check = partial(replay.check, release, arguments.program)
             runner.check(Check("The release's log leads to the release's states", replay.RECORDING.format(release), check))
     finish(runner.passed, runner.failed)
