@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 
 const PROGRAM = process.env.STARLING ?? fileURLToPath(new URL("../../../.build/release/starling", import.meta.url));
 /** Ports are reserved in blocks, by listening at the last port of each, as in Tests/Support/servers. */
-const [FIRST_PORT, BLOCK, BLOCKS] = [25_000, 100, 70];
+const [FIRST_PORT, BLOCK, BLOCKS] = [26_000, 100, 60];
 /** The milliseconds that a start may take on a busy machine. */
 const STARTING = 180_000;
 

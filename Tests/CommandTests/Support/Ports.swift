@@ -17,7 +17,7 @@ enum Ports {
                 given.block = (given.block + 1) % blocks
                 let base = 16_000 + given.block * 100
                 // The stored clusters of Tests/Compatibility need these ports.
-                if (20_000..<25_000).contains(base) { continue }
+                if (20_000..<26_000).contains(base) { continue }
                 let ports = [0, 20, 40].flatMap { offset in (0..<count).map { base + offset + $0 } }
                 guard let reservation = try? Listener(port: base + 99),
                     ports.allSatisfy({ (try? Listener(port: $0)) != nil })

@@ -12,7 +12,7 @@ CLIENT_OFFSET, HTTP_OFFSET = 20, 40
 # The kernel gives only higher ports to outgoing connections.
 ALL_PORTS = range(16_000, 32_000, BLOCK)
 # Stored clusters name their ports, so these blocks are never chosen at random.
-RECORDED_PORTS = range(20_000, 25_000, BLOCK)
+RECORDED_PORTS = range(20_000, 26_000, BLOCK)
 
 
 class Ports(contextlib.ExitStack):
