@@ -8,9 +8,9 @@ from pathlib import Path
 from servers import Process, clean_environment
 from servers.instances import openssl
 from servers.person import PASSWORD
+from servers.provider import CLIENT
 from servers.server import request
 
-from .provider import CLIENT
 from .visitor import require
 
 # `script/bootstrap verify` unpacks the program, and installs its pages.

@@ -11,9 +11,9 @@ from servers import Cluster, Ports, Program, mail_server, wait_until
 from servers.clock import Clock
 from servers.mail_server import Mail, MailServer
 from servers.person import PASSWORD
+from servers.provider import CLIENT, SECRET, Claims, Provider
 from servers.push_service import PushService
 
-from .provider import CLIENT, SECRET, Claims, Provider
 from .visitor import Visitor, require, totp
 
 MINUTE, HOUR, DAY = 60, 3600, 86400

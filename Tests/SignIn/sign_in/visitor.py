@@ -8,8 +8,7 @@ from urllib.parse import urlencode, urlsplit
 from servers import Failed, Response, Server
 from servers.browser import MOST_REDIRECTS
 from servers.person import Person
-
-from .provider import Claims, Provider
+from servers.provider import Claims, Provider
 
 NAVIGATION = {"Accept": "text/html", "Sec-Fetch-Mode": "navigate", "Sec-Fetch-Dest": "document"}
 FIRST_SIGN_IN, OWN_ACCOUNT = "/login/provider/new", "/api/v1/accounts/verify_credentials"

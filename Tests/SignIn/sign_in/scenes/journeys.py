@@ -4,10 +4,10 @@ import time
 
 from servers import NAMES
 from servers.person import PASSWORD
+from servers.provider import CLIENT
 
 from ..glewlwyd import SECRET, Glewlwyd
 from ..phone import Phone, journey
-from ..provider import CLIENT
 from ..scene import scene
 from ..site import CALLBACK, CONFIRMATION, DAY, MINUTE, Site, code_in, link_in
 from ..visitor import OWN_ACCOUNT, require

@@ -4,8 +4,8 @@ import time
 
 from servers import wait_until
 from servers.person import PASSWORD
+from servers.provider import person
 
-from ..provider import person
 from ..scene import scene
 from ..site import PATIENCE, Site, link_in
 from ..visitor import OWN_ACCOUNT, Visitor, require

@@ -3,8 +3,8 @@
 from servers import NAMES, Cluster, wait_until
 from servers.mail_server import Mail
 from servers.person import PASSWORD
+from servers.provider import person
 
-from ..provider import person
 from ..scene import scene
 from ..site import CONFIRMATION, MINUTE, PATIENCE, Site, code_in, link_in
 from ..visitor import Visitor, require, totp

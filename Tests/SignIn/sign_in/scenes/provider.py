@@ -5,9 +5,9 @@ from io import BytesIO
 
 from servers import NAMES
 from servers.person import PASSWORD
+from servers.provider import CLIENT, SECRET, Claims, person
+from servers.provider_keys import Key
 
-from ..keys import Key
-from ..provider import CLIENT, SECRET, Claims, person
 from ..scene import scene
 from ..site import CALLBACK, HOUR, Site, code_in, link_in
 from ..visitor import FIRST_SIGN_IN, OWN_ACCOUNT, require

@@ -1,8 +1,8 @@
 """Faults that other products had with single sign-on. The one about leavers is in `leavers.py`."""
 
 from servers.person import PASSWORD
+from servers.provider import person
 
-from ..provider import person
 from ..scene import scene
 from ..site import CONFIRMATION, HOUR, MINUTE, Site
 from ..visitor import FIRST_SIGN_IN, require, totp

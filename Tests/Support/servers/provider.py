@@ -1,4 +1,4 @@
-"""A mock of an OpenID provider. It listens on the loopback interface, and signs in whoever a scene names."""
+"""A mock of an OpenID provider. It listens on the loopback interface, and signs in whoever a check names."""
 
 import base64
 import hashlib
@@ -11,10 +11,9 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 from urllib.parse import parse_qsl, unquote_plus, urlencode, urlsplit
 
-from servers import Failed
-from servers.clock import Clock
-
-from .keys import Key, base64url
+from .clock import Clock
+from .provider_keys import Key, base64url
+from .waiting import Failed
 
 # The secret has characters that a client must encode (RFC 6749, section 2.3.1).
 CLIENT, SECRET = "starling", "s3cret+of/the:client"

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Literal
 
-from servers.instances import openssl
+from .instances import openssl
 
 Algorithm = Literal["RS256", "ES256"]
 
