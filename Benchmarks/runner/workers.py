@@ -35,7 +35,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add("--jobs", type=positive(int), default=3000, help="jobs in a run (3000)")
     add("--repeats", type=positive(int), default=3, help="repetitions of all runs (3)")
     add("--before", metavar="PATH", help="an earlier release's program; for Swift, its client-player must be beside it")
-    add("--before-version", default="8c4b1786", metavar="COMMIT", help="that release's folder in Tests/Compatibility (8c4b1786: 0.3.0)")
+    add("--before-version", default="8c4b1786", metavar="COMMIT", help="that release's commit, for its packages (8c4b1786: 0.3.0)")
     add("--require", action="store_true", help="exit 1 unless each language is at least as fast as before")
     add_usual(add, "workers")
     options = parser.parse_args(arguments)
@@ -56,7 +56,9 @@ def prepare(options: argparse.Namespace, processes: Processes, work: Path, say: 
     releases = {}
     if options.before:
         releases[BEFORE] = release_of(options.before, work)
-        processes.run(["tar", "-xf", f"Tests/Compatibility/{options.before_version}/packages.tar.xz", "-C", str(work)], 60)
+        packages = str(work / "packages.tar")
+        processes.run(["git", "archive", "--output", packages, options.before_version, "Clients/python", "Clients/javascript"], 60)
+        processes.run(["tar", "-xf", packages, "-C", str(work)], 60)
     if options.build:
         for product in ("starling", "client-player"):
             say(f"building {product}")

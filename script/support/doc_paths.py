@@ -23,9 +23,7 @@ COMMIT_PAGES = (Path("docs/formats/README.md"), Path("docs/administration/upgrad
 ARCHITECTURE = Path("ARCHITECTURE.md")
 SOURCES = {".swift", ".py", ".h", ".c", ".go", ".json", ".yaml", ".service", ""}
 # These stay as the releases said them.
-RECORDED = tuple(
-    f"Tests/Compatibility/{name}/" for name in ("dc5fc9c", "aa2d04d7", "fd16677a", "13764c83", "8c4b1786", "54ea7d5a", "d852b4b5", "data")
-)
+RECORDED = re.compile(r"Tests/Compatibility/([0-9a-f]{7,}|data)/")
 
 
 def is_there(path: str) -> bool:
@@ -83,7 +81,7 @@ def git(*arguments: str) -> list[str]:
 
 
 def main() -> int:
-    files = [Path(name) for name in git("ls-files") if not name.startswith(RECORDED)]
+    files = [Path(name) for name in git("ls-files") if not RECORDED.match(name)]
     texts = {file: file.read_text("utf-8", "replace") for file in files if file.is_file() and file.suffix in {".md", *SOURCES}}
     found = [*problems(texts), *dead_commits(texts, git("rev-list", "HEAD"))]
     print("\n".join(found), end="\n" if found else "")

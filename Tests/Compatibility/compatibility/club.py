@@ -146,8 +146,6 @@ class Season(Club):
         index = max(member["commit_index"] or 0 for view in views for member in view["members"])
         pieces = self.cluster.folder / BACKUPS / "copied-log"
         until("the log is copied", lambda: any(int(file.name.split("-")[3]) >= index for file in pieces.glob("*.log")))
-        if snapshots(self.cluster.folder) != self.notes["backups"]:
-            raise Failed("the site has made another backup, so a restore would not need the copied log")
 
     # After the start
 
@@ -194,9 +192,6 @@ class Season(Club):
             "news after a cancellation is undone": news["Picnic"],
             "a removed author deletes his event": deletion[0],
         }
-
-    def authorization(self, who: str) -> dict[str, str]:
-        return {"Authorization": f"Bearer {self.keys[who]}"}
 
     def dates(self) -> list[Document]:
         return [post for post in self.posts("Rehearsal") if post["poll"]]
@@ -251,6 +246,8 @@ def fill(peer: Peer, server: MailServer) -> tuple[Season, Document]:
     site.notes["calendar address"] = site.secret_link("ben", "/events/calendar")
     site.mails(server)
     site.await_copy()
+    if snapshots(site.cluster.folder) != site.notes["backups"]:
+        raise Failed("the site has made another backup, so a restore would not need the copied log")
     site.cluster.processes[site.cluster.names[-1]].send_signal(signal.SIGUSR1)
     return site, site.notes
 

@@ -8,7 +8,6 @@ from servers import free_ports
 from . import recorded
 from .cluster import ANSWERING, Cluster
 from .comparison import differences
-from .once import once
 
 # Which door, which method, and with what. Later ones find what earlier ones did.
 CALLS = (
@@ -32,7 +31,6 @@ CALLS = (
 )
 
 
-@once
 def conversation(program, folder, count=0):
     """Returns the adaptors' responses to all calls, and the notifications that they send.
 

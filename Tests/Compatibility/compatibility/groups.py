@@ -91,11 +91,26 @@ class Club(Federating):
         signed_in(self.cluster, "ada", page).submit(page, **self.plan("Concert", 180 * DAY))
         return ids
 
+    def authorization(self, who: str) -> dict[str, str]:
+        return {"Authorization": f"Bearer {self.keys[who]}"}
+
+    def pass_time(self, seconds: int) -> None:
+        """Moves the clock by at most a day. The servers follow it a moment later, and a new filter's end shows their time."""
+
+        def has_followed() -> bool:
+            made = self.must("POST", "/api/v2/filters", {"title": "clock", "context": ["home"], "expires_in": HOUR}, "ada")
+            self.must("DELETE", f"/api/v2/filters/{made['id']}", who="ada")
+            return datetime.fromisoformat(made["expires_at"]).timestamp() - HOUR >= now
+
+        self.peer.clock.move(seconds)
+        now = self.peer.clock.now()
+        until("the servers follow the clock", has_followed)
+
     # After the start
 
     def status(self, who: str, path: str, **fields: object) -> int:
         """Returns the status of the response to a request that the site may refuse."""
-        return self.cluster.ask("POST", path, fields, {"Authorization": f"Bearer {self.keys[who]}"})[0]
+        return self.cluster.ask("POST", path, fields, self.authorization(who))[0]
 
     def try_groups(self) -> Document:
         return {

@@ -5,7 +5,6 @@ import json
 
 from . import recorded
 from .comparison import Difference, differences
-from .once import once
 
 
 def commands(program):
@@ -50,14 +49,9 @@ def record(release, program, _):
     recorded.write(f"{release}/help.json", commands(program))
 
 
-@once
-def current_commands(program, _):
-    return commands(program)
-
-
-def check(release, program, folder):
+def check(release, program, _):
     """Yields what a command takes no more, and what it now needs."""
-    was, now = recorded.read(f"{release}/help.json"), current_commands(program, folder)
+    was, now = recorded.read(f"{release}/help.json"), commands(program)
     yield from differences(was, now)
     for name in was.keys() & now.keys():
         for argument in now[name].keys() - was[name].keys():

@@ -1,4 +1,4 @@
-"""Workers of 0.2.0 and all later releases share one queue, while they and the servers are killed.
+"""Workers with the latest release's packages and with today's share one queue, while they and the servers are killed.
 
 The programs `files/killed_worker.*` take these arguments: their name, the file in which they note each run, their concurrency, their
 session timeout, and the seconds that a job takes.
@@ -11,15 +11,14 @@ from typing import NamedTuple
 
 from servers import BROKEN, Failed, Process, kill_all, wait_until
 
-from . import job_journal, packages, recorded
+from . import job_journal, packages, recorded, releases
 from .cluster import Cluster
 from .comparison import Difference
 
-RELEASES = {"0.2.0": "13764c83", "0.3.0": "8c4b1786", "0.4.0": "54ea7d5a", "0.5.0": "d852b4b5"}
-TODAY = "today"
+RELEASED, TODAY = "released", "today"
 PROGRAMS = {"python": (sys.executable, "killed_worker.py"), "javascript": ("node", "killed_worker.mjs")}
-# Each release inherits jobs from today's workers, and leaves jobs to them.
-RELAY = ("0.2.0", TODAY, "0.3.0", TODAY, "0.4.0", TODAY, "0.5.0", TODAY, "0.2.0")
+# The released workers leave jobs to today's, and inherit jobs from them.
+RELAY = (RELEASED, TODAY, RELEASED)
 
 
 class Worker(NamedTuple):
@@ -36,7 +35,7 @@ class Workers(contextlib.ExitStack):
         self.folder, self.journal, self.numbers, self.killed = folder, folder / "journal", itertools.count(1), {}
         self.journal.touch()
         self.variables = cluster.program.environment | {"STARLING_CLIENT_FILE": str(cluster.client_file)}
-        self.roots = {name: packages.unpack(commit, folder / commit) for name, commit in RELEASES.items()} | {TODAY: packages.ROOT}
+        self.roots = {RELEASED: packages.unpack(releases.latest(), folder / "packages"), TODAY: packages.ROOT}
         for release, root in self.roots.items():
             packages.install(folder / release, root)
             for _, file in PROGRAMS.values():

@@ -18,7 +18,6 @@ from . import (
     old_bucket,
     old_readers,
     packages,
-    recorded,
     releases,
     routes,
     settings,
@@ -68,10 +67,8 @@ def data_checks(path):
 
 
 def surface_checks(path, release):
-    """Returns the checks of the program's surface against one release. The first release had no packages."""
+    """Returns the checks of the program's surface against a release's."""
     for name, (sentence, _, check) in SURFACE.items():
-        if release == "dc5fc9c" and name in ("programs.json", "python.json", "javascript.txt"):
-            continue
         yield Check(sentence, f"{release}/{name}", lambda folder, check=check: check(release, program_in(folder, path), folder))
 
 
@@ -84,20 +81,18 @@ def existing(path):
 
 
 def recorded_checks(path, modules):
-    """Returns the checks against all recordings."""
-    commits = releases.commits()
-    checks = [check for release in commits for check in surface_checks(path, release)]
-    checks += [queue_check(path, release) for release in commits if (recorded.HERE / release / packages.PACKED).exists()]
-    return [*checks, *data_checks(path), *(library_check(modules, release) for release in commits)]
+    """Returns the checks against the latest release's surface, and against the data of all releases."""
+    latest = releases.latest()
+    return [*surface_checks(path, latest), queue_check(path, latest), *data_checks(path), library_check(modules, latest)]
 
 
 def part_of(check):
-    """Returns the name of a check's part. Checks that share an observation of the program belong to the same part."""
+    """Returns the name of a check's part."""
     folder, _, name = check.file.partition("/")
     if folder == "data":
         return f"data-{name.partition('-')[0]}"
     if name in ("commands.json", "routes.json", "programs.json"):
-        return f"{name.removesuffix('.json')}-{folder}"
+        return name.removesuffix(".json")
     return {packages.PACKED: "shared-queue", library.FILE: "library"}.get(name, "interfaces")
 
 
@@ -110,7 +105,7 @@ def run():
     parser.add_argument("--modules", type=existing, help="the folder with its built Swift modules: checks the client library, too")
     choice = parser.add_mutually_exclusive_group()
     choice.add_argument("--old-program", type=existing, action="append", help="only a rolling upgrade from this program; may be repeated")
-    choice.add_argument("--killed-workers", action="store_true", help="only workers of several releases on one queue, under kills")
+    choice.add_argument("--killed-workers", action="store_true", help="only released and new workers on one queue, under kills")
     parser.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
     choice.add_argument("--part", choices=parts, metavar="NAME", help="only this part, one check at a time")
     choice.add_argument("--list-parts", action="store_true", help="only print the names of the parts")
@@ -150,7 +145,7 @@ def queue_check(path, release):
 def kill_check(path):
     """Returns the check of a queue whose workers are killed."""
     return Check(
-        "Workers of 0.2.0 and all later releases share a queue: no job is lost, and only a kill or a failure repeats one",
+        "Released and new workers share a queue: no job is lost, and only a kill or a failure repeats one",
         "killed workers",
         lambda folder: killed_workers.check(program_in(folder, path), folder),
     )

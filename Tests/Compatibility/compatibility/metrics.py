@@ -5,7 +5,6 @@ import re
 from . import recorded
 from .cluster import Cluster
 from .comparison import GONE, Difference
-from .once import once
 
 # Their values are of the cluster or of its users.
 OTHERS = {"peer", "server", "cluster", "version", "method", "route", "status"}
@@ -21,7 +20,6 @@ def series(text):
     return found
 
 
-@once
 def metrics(program, folder):
     """Returns the metrics of a whole cluster, because only the leader has some of them."""
     with Cluster(folder, program) as cluster:

@@ -1,7 +1,7 @@
 """The packages for programs in Python and JavaScript: what they offer, and what a program gets that uses all of it.
 
-Each release has its packages packed, together with the programs that were written for them. So the released packages speak with later
-servers, and the released programs run with later packages.
+The latest release's packages are packed, together with the programs that were written for them. So the released packages speak with
+later servers, and the released programs run with later packages.
 """
 
 import io

@@ -26,6 +26,11 @@ def commits() -> list[str]:
     return list(kinds())
 
 
+def latest() -> str:
+    """Only this release's surface is recorded."""
+    return commits()[-1]
+
+
 def clusters() -> list[str]:
     """The names of all recorded clusters."""
     return [f"{commit}-{kind}" for commit, listed in kinds().items() for kind in listed if kind != LOG]

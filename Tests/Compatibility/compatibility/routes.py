@@ -8,7 +8,6 @@ from servers.browser import Browser
 from . import recorded
 from .cluster import Cluster
 from .comparison import differences, without
-from .once import once
 from .shapes import misfits, shape
 
 PASSWORD = "a long password"
@@ -84,12 +83,11 @@ def check(release, program, folder):
 # The description of the API, for programs that make programs from it.
 
 
-@once
 def description(program, folder):
     """OpenAPI without what it says for people."""
     with Cluster(folder, program) as cluster:
         cluster.run()
-        return plain(without(resolved(cluster.ask("GET", "/openapi.json")[1]), PROSE))
+        return without(resolved(cluster.ask("GET", "/openapi.json")[1]), PROSE)
 
 
 def resolved(document: dict[str, Any]) -> Any:
@@ -104,20 +102,6 @@ def resolved(document: dict[str, Any]) -> Any:
         return [written_out(item) for item in value] if isinstance(value, list) else value
 
     return written_out(document | {"components": components})
-
-
-def plain(value):
-    """Replaces a condition that is always true by its `then` branch.
-
-    The description uses this form to hide schemas from client generators.
-    """
-    if isinstance(value, list):
-        return [plain(item) for item in value]
-    if not isinstance(value, dict):
-        return value
-    if value.get("if") is True:
-        value = {key: item for key, item in value.items() if key not in ("if", "then")} | value["then"]
-    return {key: plain(item) for key, item in value.items()}
 
 
 def record_description(release, program, folder):

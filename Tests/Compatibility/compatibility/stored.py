@@ -23,7 +23,7 @@ COMPLETED = {"own", "reports", "settings"}
 MOMENT = {"last_status_at", "history", "expired"}
 # Timelines and lists are derived from the posts, and follow them within a moment; after a start, too. Seconds, for a busy machine.
 SETTLING = 60
-# Pages, and pictures of who chose none, have other addresses since dc5fc9c. The former ones lead there: `dc5fc9c/routes.json` has them.
+# Pages and default pictures have other addresses since dc5fc9c.
 MOVED = [
     (r"SERVER/@\w+/(\d+)", r"SERVER/posts/\1"),
     (r"SERVER/@(\w+)", r"SERVER/users/\1"),

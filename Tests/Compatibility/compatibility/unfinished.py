@@ -13,14 +13,14 @@ from servers.clock import Clock
 from servers.instances import RETRY_AFTER
 from servers.mail_server import MailServer
 
-from . import club, community, federating, groups, jobs, queues, recorded, stored
+from . import club, community, federating, groups, jobs, nights, queues, recorded, stored, team
 from .cluster import Cluster
 from .comparison import Difference, differences
 from .filling import Filling
 from .mail import mail_server
 from .peer import Peer
 
-SETS = ("federating", "queues", "community", "groups", "jobs", "club")
+SETS = ("federating", "queues", "community", "groups", "jobs", "club", "nights", "team")
 # Seconds between the end of the recorded cluster and its next start. All waiting deliveries are due then.
 DOWNTIME = 2 * RETRY_AFTER
 
@@ -63,7 +63,7 @@ def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) 
 
 def options(name: str, peer: Peer) -> list[str]:
     """The settings of a set's servers."""
-    if name.endswith("club"):
+    if name.endswith(("club", "nights")):
         return club.options(peer)
     return [] if name.endswith(("queues", "jobs")) else peer.options
 
@@ -80,6 +80,10 @@ def fill(kind: str, peer: Peer, mail: MailServer) -> tuple[Filling, dict[str, An
         return jobs.fill(peer.cluster)
     if kind == "club":
         return club.fill(peer, mail)
+    if kind == "nights":
+        return nights.fill(peer)
+    if kind == "team":
+        return team.fill(peer, mail)
     return queues.fill(peer.cluster), {}
 
 
@@ -95,4 +99,8 @@ def resume(name: str, known: dict[str, Any], peer: Peer, mail: MailServer) -> di
         return jobs.resume(peer.cluster, known["notes"])
     if name.endswith("club"):
         return club.resume(name, peer, mail, known["keys"], known["notes"])
+    if name.endswith("nights"):
+        return nights.resume(peer, known["keys"], known["notes"])
+    if name.endswith("team"):
+        return team.resume(peer, mail, known["keys"], known["notes"])
     return queues.resume(peer.cluster)

@@ -1,4 +1,4 @@
-"""A worker for the packages of 0.2.0 and later. compatibility/killed_workers.py explains the arguments."""
+"""A worker for the released packages and today's. compatibility/killed_workers.py explains the arguments."""
 
 import sys
 import time

@@ -1,4 +1,4 @@
-"""A producer or a worker that uses only what the first Python package offered. compatibility/shared_queue.py explains the arguments."""
+"""A producer or a worker for the released package and today's. compatibility/shared_queue.py explains the arguments."""
 
 import json
 import sys

@@ -3,7 +3,7 @@
 import unittest
 
 from compatibility.comparison import GONE, Difference, differences, short, without
-from compatibility.routes import plain, resolved
+from compatibility.routes import resolved
 from compatibility.shapes import misfits, shape
 
 
@@ -45,11 +45,6 @@ class Answers(unittest.TestCase):
     def test_a_new_record_in_a_full_page_shifts_no_others(self):
         a, b, c, d = ({"id": id, "text": id} for id in "abcd")
         self.assertEqual(self.found([a, b, c], [a, d, b]), [Difference(", the new items", [], ["d"]), Difference("[2]", c, GONE)])
-
-    def test_what_holds_always_stands_where_it_stood(self):
-        now = {"Value": {"description": "any", "if": True, "then": {"anyOf": [{"if": True, "then": {"type": "string"}}]}}}
-        self.assertEqual(self.found({"Value": {"anyOf": [{"type": "string"}]}}, plain(now)), [])
-        self.assertEqual(len(self.found({"Value": {"anyOf": [{"type": "number"}]}}, plain(now))), 1)
 
     def test_shared_responses_are_written_out_but_schemas_keep_their_names(self) -> None:
         header, schemas = {"schema": {"$ref": "#/components/schemas/ID"}}, {"schemas": {"ID": {"type": "string"}}}

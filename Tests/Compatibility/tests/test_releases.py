@@ -7,7 +7,8 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from compatibility import recorded, releases
+from compatibility import main, recorded, releases
+from compatibility.ordered import Ordered
 
 LISTED = {"aaaaaaa": ["operations", "killed"], "bbbbbbb": ["operations", "killed"]}
 FILES = {f"{commit}-{name}.xz" for commit in LISTED for name in ("operations.tar", "killed.tar", "killed.json")}
@@ -40,6 +41,15 @@ class Agreement(unittest.TestCase):
     def test_a_recording_that_is_not_listed_is_named(self):
         (found,) = problems(files=FILES | {"bbbbbbb-club.tar.xz"})
         self.assertIn("data/bbbbbbb-club.tar.xz would not be checked", found)
+
+
+class Leftovers(unittest.TestCase):
+    def test_only_the_latest_release_has_a_surface(self):
+        self.assertEqual([commit for commit in releases.commits() if (recorded.HERE / commit).exists()], [releases.latest()])
+
+    def test_each_intended_difference_belongs_to_a_check(self):
+        checked = {check.file for check in main.recorded_checks(None, None)}
+        self.assertEqual({entry["file"] for entry in Ordered.read().entries} - checked, set())
 
 
 class Commands(unittest.TestCase):
