@@ -26,7 +26,7 @@ package enum SiteCondition: String, Sendable, CaseIterable {
         case .closedAfterRestore:
             "the site is closed after a restore: check what has returned, then run `starling admin reopen`"
         case .upgrading:
-            "this server's microblog answers 503 while a member runs a release before 0.5.0: upgrade the other servers, and start or remove any that is down"
+            "this server's microblog answers 503 while a member runs a release before 0.6.0: upgrade the other servers, and start or remove any that is down"
         case .memoryFull:
             "the memory is full, so writes may be refused: see `starling admin usage`, or give the smallest server more memory"
         case .postsFull: "the room for posts is full, so posts may be refused: enlarge the smallest disk"

@@ -140,7 +140,6 @@ package struct EventService: BlogService {
         _ isCancelled: Bool?, andLater days: [UInt64: Bool], _ id: TupleID, because reason: String,
         as user: SignedInUser
     ) async throws {
-        try requireTermPlanning()
         let reason = try checked(reason)
         try await revise(id, saying: nil, as: user) { plan in
             guard let due = plan.nextDateDue, clock.now < due else { throw BlogError.notNewestDate }
@@ -154,7 +153,6 @@ package struct EventService: BlogService {
 
     /// Sends the reminder now to the people who have not answered, or have answered *Maybe*.
     package func chase(_ id: TupleID, as user: SignedInUser) async throws {
-        try requireTermPlanning()
         try await database.catchUp(.linearizable)
         try await posts.annotateEvent(id, as: user) { plan in
             let now = clock.now
@@ -171,15 +169,7 @@ package struct EventService: BlogService {
 
     private func checked(_ reason: String) throws(BlogError) -> String {
         if let problem = DaysOff.problem(reason: reason) { throw BlogError(.invalid, problem) }
-        let plain = PostRules.plain(title: reason)
-        if !plain.isEmpty { try requireTermPlanning() }
-        return plain
-    }
-
-    private func requireTermPlanning() throws(BlogError) {
-        guard database.upgrade.offers(.termPlanning) else {
-            throw BlogError(.notReady, "This works once all servers are upgraded.")
-        }
+        return PostRules.plain(title: reason)
     }
 
     private func revise(

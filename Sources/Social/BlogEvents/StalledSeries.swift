@@ -20,7 +20,6 @@ package final class StalledSeries {
     /// Examines the next events.
     /// - Returns: whether one has stalled, or goes on again.
     package func search() -> Bool {
-        guard database.upgrade.offers(.termPlanning) else { return false }
         found = posts.index.read { state in
             state.events.plans(endingAfter: posts.clock.now, from: &cursor).filter {
                 $0.plan.isStalled != Self.isStalled($0.post, $0.plan, state)

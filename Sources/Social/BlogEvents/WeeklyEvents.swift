@@ -34,9 +34,7 @@ package struct WeeklyEvents {
         let (zone, now) = (try ZoneTables.system.zone(plan.pattern.zone), posts.clock.now)
         var occasion = zone.repeating(plan.pattern, after: now)
         while plan.daysOff.reasons[occasion.start.day] != nil { occasion = zone.repeating(occasion, after: now) }
-        var next =
-            posts.database.upgrade.offers(.termPlanning)
-            ? plan.date(at: occasion, following: post) : EventPlan(occasion)
+        var next = plan.date(at: occasion, following: post)
         next.edition = zone.edition
         return next
     }

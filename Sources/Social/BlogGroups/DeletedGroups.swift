@@ -26,9 +26,6 @@ package struct DeletedGroups: BlogService {
     /// How often a request tries to move people, before it leaves them to the background job.
     private static let attempts = 3
 
-    /// Servers of the previous release would leave a `KeptMember` behind when they delete an account.
-    package var areKept: Bool { database.upgrade.offers(.keptGroups) }
-
     // MARK: - For admins
 
     /// The newest deletion comes first.

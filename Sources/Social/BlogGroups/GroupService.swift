@@ -104,7 +104,7 @@ package struct GroupService: BlogService {
     /// The posts stay, for their authors alone. `DeletedGroups` can undo this.
     package func delete(_ id: GroupID, by actor: Administrator) async throws {
         let change = try await managingPeople(of: id, by: actor)
-        var steps = deleted.areKept ? [KeptGroup(change.group).written] : []
+        var steps = [KeptGroup(change.group).written]
         // Admins need to know whom to ask before they bring a group back.
         if !change.isAudited { steps.append(.auditEntry("group", actor.name, id.text, "deleted")) }
         try await delete(change, with: steps)

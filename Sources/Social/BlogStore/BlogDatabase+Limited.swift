@@ -13,16 +13,11 @@ extension BlogDatabase {
         // The first account resets the policy and deletes the mark. If the space counted as open by then, the next server to start would write a
         // new mark, and delete all posts before it.
         guard try await isSetUp(.linearizable) else { return }
-        try await renewLimitedPolicy()
+        if try await admin.policy(of: BlogSpaces.limited).policy != BlogPolicies.limited {
+            _ = try await admin.setPolicy(BlogPolicies.limited, of: BlogSpaces.limited)
+        }
         try await clearLimited()
         limitedIsOpen.set()
-    }
-
-    /// Sets the policy for the cluster's feature level.
-    package func renewLimitedPolicy() async throws {
-        let policy = upgrade.offers(.eventsOfGroups) ? BlogPolicies.limited : BlogPolicies.limitedUpToLevel12
-        guard try await admin.policy(of: BlogSpaces.limited).policy != policy else { return }
-        _ = try await admin.setPolicy(policy, of: BlogSpaces.limited)
     }
 
     /// Deletes what anybody could write before the space had its policy. The first server writes a mark, and all real posts are newer than that.

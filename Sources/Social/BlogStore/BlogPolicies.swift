@@ -42,7 +42,7 @@ package enum BlogPolicies {
         ]),
         take: serverOnly)
 
-    /// Servers of earlier releases export a user's posts with that user's rights.
+    /// The policy that releases up to 0.5.0 stored. `openLimited` replaces it.
     static let limitedUpToLevel12 = Policy(
         write: Rule([[server], [server, .absent(space: BlogSpaces.topics, [topic])]]), read: owners, take: serverOnly)
 

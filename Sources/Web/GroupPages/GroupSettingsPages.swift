@@ -116,7 +116,6 @@ struct GroupSettingsPages: PageArea {
                 Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen)
             },
             shortName: group.mayPost ? group.name : nil, fields: fields, mayDelete: group.mayChangeMembers,
-            keptDays: groups.deleted.areKept ? String(GroupLimits.keptDays) : nil,
             passesOn: group.isOwner && group.mayChangeMembers)
         return .page(view, template: "groupsettings", status: outcome.status)
     }
@@ -139,8 +138,8 @@ struct GroupSettingsView: FramedView {
     /// Nil if the viewer may not change the group.
     var fields: GroupFields?
     var mayDelete: Bool
-    /// For how long admins could undo a deletion; nil during an upgrade.
-    var keptDays: String?
+    /// For how long admins could undo a deletion.
+    let keptDays = String(GroupLimits.keptDays)
     /// Whether the group may need a new owner if the viewer leaves.
     var passesOn: Bool
 }

@@ -4,16 +4,16 @@ import Testing
 struct UpgradePauseCommandTests {
     @Test("pauses the microblog, says why, and lets each server stop until the last is upgraded")
     func oneByOne() async throws {
-        try await withCluster(servers: 3, ["--feature-level", "11"]) { cluster in
+        try await withCluster(servers: 3, ["--feature-level", "12"]) { cluster in
             let create = ["admin", "user", "create", "ada", "--role", "admin"]
             for name in cluster.names {
-                try await cluster.waitUntil(name, says: "while a member runs a release before 0.5.0")
+                try await cluster.waitUntil(name, says: "while a member runs a release before 0.6.0")
                 let mayStop = try await cluster.run(["cluster", "may-stop", name, "--wait", "60"])
                 #expect(mayStop.code == 0, "\(mayStop)")
                 if name == "c" {
                     let refused = try await cluster.run(create, input: "a horse on the battery")
                     #expect(refused.code != 0 && refused.errors.contains("is being upgraded"), "\(refused)")
-                    #expect(try await cluster.run(["cluster", "status"]).output.contains("feature level 11\n"))
+                    #expect(try await cluster.run(["cluster", "status"]).output.contains("feature level 12\n"))
                 }
                 #expect(try await cluster.stop(name) == 0)
                 try cluster.start(name)

@@ -8,7 +8,7 @@ from .cluster import Cluster
 from .comparison import Difference, differences
 from .replacement import release
 
-PREVIOUS_RELEASE = (0, 5, 0)
+PREVIOUS_RELEASE = (0, 6, 0)
 REASON = "This site is being upgraded. It is back as soon as all its servers run the new version."
 CONDITION = "upgrading"
 MICROBLOG = ("/about", "/search?q=post", "/api/v1/timelines/public")

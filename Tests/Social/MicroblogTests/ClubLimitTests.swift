@@ -26,9 +26,9 @@ struct ClubLimitTests {
         return draft
     }
 
-    @Test("hold only for posts that stay on the site, and only after an upgrade", arguments: [12, 13] as [UInt32])
-    func conditions(level: UInt32) async throws {
-        try await TestMicroblog.use(level: level, { $0.featureLevel = { level } }) { test in
+    @Test("hold only for posts that stay on the site")
+    func conditions() async throws {
+        try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
             let drafts = [
                 try await album(of: 5, by: alice, blog), try poll(options: 10, blog), try poll(showsNames: true, blog),
@@ -38,13 +38,8 @@ struct ClubLimitTests {
                 open.choice = .public()
                 let refusal = await #expect(throws: BlogError.self) { try await blog.posts.post(open, as: alice) }
                 #expect(refusal?.description.contains("outside this site can see") == true)
-                if level < Feature.clubLimits.level {
-                    let early = await #expect(throws: BlogError.self) { try await blog.posts.post(draft, as: alice) }
-                    #expect(early?.description.contains("Until all servers") == true)
-                } else {
-                    let details = try await blog.posts.publish(draft, as: alice).original.post.details
-                    #expect(details.attachments == draft.details.attachments && details.poll == draft.details.poll)
-                }
+                let details = try await blog.posts.publish(draft, as: alice).original.post.details
+                #expect(details.attachments == draft.details.attachments && details.poll == draft.details.poll)
             }
         }
     }

@@ -36,6 +36,7 @@ struct PolicyRenewalTests {
         let `operator` = test.store.acting(as: .operator)
         _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
         for (space, policy) in BlogPolicies.former { _ = try await `operator`.setPolicy(policy, of: space) }
+        _ = try await `operator`.setPolicy(BlogPolicies.limitedUpToLevel12, of: BlogSpaces.limited)
         let own = Policy(read: .signedIn)
         _ = try await `operator`.setPolicy(own, of: "audit")
         // As programs up to feature level 5 wrote it.

@@ -15,27 +15,21 @@ extension AccountService {
 
     /// Replaces the policies of an earlier program. Ends when that is done.
     package func renewPolicies() async {
-        await repeatUntilDone {
-            guard try await hasAccounts() else { return false }
-            // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
-            try await forgetSetupSecrets()
-            try await dropHeldByStrangers()
-            try await renewFormerPolicies()
-            try await database.openLimited()
-            return true
-        }
-        await repeatUntilDone {
-            guard database.upgrade.offers(.eventsOfGroups) else { return false }
-            try await database.renewLimitedPolicy()
-            return true
+        // This server gets no event when another one makes the first account.
+        while !Task.isCancelled, await log.attempt(to: "upgrade the policies", renewIfSetUp) != true {
+            await Task.pause(for: .seconds(5))
         }
     }
 
-    /// This server gets no event when another one makes the first account, or when the last old program is gone.
-    private func repeatUntilDone(_ step: () async throws -> Bool) async {
-        while !Task.isCancelled, await log.attempt(to: "upgrade the policies", step) != true {
-            await Task.pause(for: .seconds(5))
-        }
+    /// - Returns: false if the site has no account yet.
+    private func renewIfSetUp() async throws -> Bool {
+        guard try await hasAccounts() else { return false }
+        // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
+        try await forgetSetupSecrets()
+        try await dropHeldByStrangers()
+        try await renewFormerPolicies()
+        try await database.openLimited()
+        return true
     }
 
     /// Policies that somebody chose themselves stay as they are.

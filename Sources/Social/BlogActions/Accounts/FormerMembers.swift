@@ -16,9 +16,6 @@ package struct FormerMembers: BlogService {
         -> (account: Account, ended: Revocation)
     {
         var account = try await subject(name, of: actor)
-        guard database.upgrade.offers(.formerMembers) else {
-            throw BlogError(.notReady, "This works once all servers are upgraded.")
-        }
         if account.standing != .left {
             try await accounts.checkIsNotLastAdmin(account)
             var transaction = try BlogTransaction(by: actor, atLeast: .admin)

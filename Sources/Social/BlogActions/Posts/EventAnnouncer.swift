@@ -60,8 +60,8 @@ struct EventAnnouncer: BlogService {
     func update(deleting event: Post, by user: SignedInUser) async throws -> NewsUpdate {
         guard let plan = event.details.event else { return NewsUpdate() }
         let (former, pause) = try await present(of: event.id)
-        // Somebody else may remove the event because of its title. And an earlier release would show that to everybody.
-        let keepsTitle = event.user == user.name && database.upgrade.offers(.newsForListeners)
+        // Somebody else may remove the event because of its title.
+        let keepsTitle = event.user == user.name
         func limited(_ post: Post) -> Post { Self.forListeners(post, keepingTitle: keepsTitle) }
         if plan.isCancelled {
             // The mails of the cancellation may still be waiting.

@@ -196,14 +196,6 @@ extension PostService {
     func checkClubLimits(of post: Post) throws(BlogError) {
         guard let excess = ClubLimits.excess(of: post.details) else { return }
         guard !index.read({ $0.federatedPosts.mayLeave(post) }) else { throw BlogError(.invalid, excess) }
-        // Not `notReady`: pages would send the post again and again, and an upgrade can take days.
-        guard database.upgrade.offers(.clubLimits) else {
-            let (pictures, options) = (BlogLimits.picturesPerPost, Poll.optionCount.upperBound)
-            throw BlogError(
-                .invalid,
-                "Until all servers run the new version, a post has at most \(pictures) pictures, and a poll has at most \(options) options and cannot show who voted."
-            )
-        }
     }
 
     func check(_ details: PostDetails) throws {

@@ -50,13 +50,14 @@ package struct ClaimKey: Sendable {
     package static let backup = Self(.backup)
     package static let blocklistRefresh = Self(.blocklistRefresh)
     package static let keyAnnouncer = Self(.keyAnnouncer)
+    /// The claim on all mail.
+    package static let mailing = Self(.mailing, ["mail": .string("news")])
     package static let portraits = Self(.portraits)
     package static let sender = Self(.sender)
 
     package static func accountImport(account: Value) -> Self { Self(.accountImport, ["accountID": account]) }
     package static func certificate(host: Value) -> Self { Self(.certificate, ["host": host]) }
     package static func linkPreview(digest: Value) -> Self { Self(.linkPreview, ["digest": digest]) }
-    package static func mailing(mail: Value) -> Self { Self(.mailing, ["mail": mail]) }
 
     package static func push(subscription: Value, notification: Value) -> Self {
         Self(.push, ["subscription": subscription, "notification": notification])

@@ -22,7 +22,6 @@ package struct LinkRequests: BlogService {
     private static let backBytes = 300
 
     private var queue: MailQueue { MailQueue(database: database) }
-    private var signsIn: Bool { database.upgrade.offers(.signInWithoutPassword) }
 
     /// - Parameters:
     ///   - text: a user name or an e-mail address.
@@ -33,7 +32,7 @@ package struct LinkRequests: BlogService {
             throw MailProblem.queueFull.error
         }
         var lines = String(text.trimmed.unicodeScalars.prefix(MailAddress.maximumLength)).filter { !$0.isNewline }
-        if signsIn, back != "/", back.utf8.count <= Self.backBytes { lines += "\n" + back }
+        if back != "/", back.utf8.count <= Self.backBytes { lines += "\n" + back }
         let step = Transaction.Step.write(
             PasswordRequest.fields(sealed: try await database.mailSeal().close(lines)), to: BlogSpaces.credentials,
             lease: .lasting(Self.requestLifetime))
@@ -64,7 +63,7 @@ package struct LinkRequests: BlogService {
         let name = sessions.localName(in: text)
         var found = try await queue.read(Mailbox.template(address: text))
         if found.isEmpty, let name { found = try await queue.read(Mailbox.template(of: name)) }
-        guard found.isEmpty, signsIn else { return found.compactMap { Mailbox($0) } }
+        guard found.isEmpty else { return found.compactMap { Mailbox($0) } }
         // Only somebody who knows an unconfirmed address can have a mail sent there.
         return try await queue.unconfirmedMailboxes(at: text).map { waiting in
             var mailbox = waiting
@@ -89,11 +88,9 @@ package struct LinkRequests: BlogService {
             ],
             path: "/new-password?code=\(placeholder)" + (back.isEmpty ? "" : "&back=\(PercentCoding.encode(back))"),
             placeholder: placeholder)
-        if signsIn {
-            letter.code = (
-                Phrase("Or type this code on the site, within half an hour:"), QueuedMail.digits(for: placeholder)
-            )
-        }
+        letter.code = (
+            Phrase("Or type this code on the site, within half an hour:"), QueuedMail.digits(for: placeholder)
+        )
         let link: [Transaction.Step] = [
             .read(space: BlogSpaces.credentials, .init(Mailbox.template(of: name, address: mailbox.address))),
             PasswordLink.removal(mailedTo: name),

@@ -48,7 +48,7 @@ package struct MailboxClaims: BlogService {
 
     /// Whether the link works without signing in. It does if its owner has no way to sign in at another browser.
     package func mayStartMail(to mailbox: Mailbox) async throws -> Bool {
-        try await sessions.identity.ways(of: mailbox.name).isEmpty && database.upgrade.offers(.signInWithoutPassword)
+        try await sessions.identity.ways(of: mailbox.name).isEmpty
     }
 
     /// Starts the mails to an address, which does not sign in yet.

@@ -65,15 +65,13 @@ package struct MailboxService: BlogService {
         try await commit([same] + confirmations.steps(toConfirm: mailbox), by: .user(user))
     }
 
-    package var areOfferedAtSignUp: Bool { index.read { $0.settings.sendsMail } }
-
     /// Whether an address is enough for signing up and in.
-    package var replacePasswords: Bool { areOfferedAtSignUp && database.upgrade.offers(.signInWithoutPassword) }
+    package var replacePasswords: Bool { index.read { $0.settings.sendsMail } }
 
     /// Checks the address in a sign-up form, before the account is made.
     /// - Returns: nil if there is none.
     package func entered(_ address: String?, by name: AccountName, in language: Language) async throws -> Mailbox? {
-        guard let address, !address.trimmed.isEmpty, areOfferedAtSignUp else { return nil }
+        guard let address, !address.trimmed.isEmpty, replacePasswords else { return nil }
         let mailbox = Mailbox(of: name.plain, address: try MailAddress(entered: address).text, language: language.code)
         _ = try await confirmations.steps(toCount: mailbox.address)
         return mailbox

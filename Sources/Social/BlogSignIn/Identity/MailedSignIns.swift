@@ -103,14 +103,12 @@ package struct MailedSignIns: BlogService {
         let (code, digits) = (Secret(prefix: ""), TypedDigits.make(from: RandomBytes.make(7)))
         let link = PasswordLink.layout.template([.user: .name(name), .maker: .name(name)])
         let fields = PasswordLink.fields(digest: .string(code.digest.text), user: .name(name), maker: .name(name))
-        var steps: [Transaction.Step] = [.replace(.guard, with: fields)]
-        if database.upgrade.offers(.signInWithoutPassword) {
-            let short = try SignInCode(digits, mailedTo: address, of: name, link: code.digest)
-            steps += [
-                .remove(credential: SignInCode.template(of: name)),
-                .write(short.fields, to: BlogSpaces.credentials, lease: .lasting(BlogLimits.signInCodeLifetime)),
-            ]
-        }
+        let short = try SignInCode(digits, mailedTo: address, of: name, link: code.digest)
+        let steps: [Transaction.Step] = [
+            .replace(.guard, with: fields),
+            .remove(credential: SignInCode.template(of: name)),
+            .write(short.fields, to: BlogSpaces.credentials, lease: .lasting(BlogLimits.signInCodeLifetime)),
+        ]
         try await database.submit(BlogTransaction(if: .read(space: BlogSpaces.credentials, .init(link)), steps))
         return (code.text, digits)
     }

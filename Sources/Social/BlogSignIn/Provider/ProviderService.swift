@@ -48,9 +48,6 @@ package struct ProviderService: BlogService {
     /// Only operators choose the provider, because servers then ask any address that it names.
     /// - Returns: the stored settings.
     package func set(_ entered: ProviderSettings, byOperator who: AccountName) async throws -> ProviderSettings {
-        guard database.upgrade.offers(.signInWithoutPassword) else {
-            throw BlogError(.notReady, Phrase(verbatim: "Upgrade all servers first."))
-        }
         var new = entered
         try new.check()
         do { new.site = try await MailQueue(database: database).siteAddress() } catch let problem as BlogError

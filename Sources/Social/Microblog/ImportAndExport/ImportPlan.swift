@@ -13,8 +13,10 @@ struct ImportPlan {
 
     var count: Int { rounds.reduce(0) { $0 + $1.count } }
 
+    /// Imported posts are not sent to other instances, so `ClubLimits` hold for them.
+    static let pictureLimit = BlogLimits.picturesPerClubPost
+
     private let hasPictures: Bool
-    private let pictureLimit: Int
     private let splitter: MessageSplitter
 
     /// - Parameters:
@@ -23,11 +25,10 @@ struct ImportPlan {
     ///   - hasPictures: whether the pictures that have a path are included.
     init(
         _ posts: [AccountExport.Post], here: [(id: TupleID, message: String)], _ clock: BlogClock = BlogClock(),
-        hasPictures: Bool = false, postLength: Int = Site.postLengths.lowerBound,
-        pictureLimit: Int = BlogLimits.picturesPerPost
+        hasPictures: Bool = false, postLength: Int = Site.postLengths.lowerBound
     ) {
         splitter = MessageSplitter(characters: postLength)
-        (self.hasPictures, self.pictureLimit) = (hasPictures, pictureLimit)
+        self.hasPictures = hasPictures
         var here = KnownMessages(here, clock.corrections)
         // A post with the same text and time is the same post. Files of earlier releases have no ids, and their posts got the day's own time when
         // they were imported. For these, the same text is enough.
@@ -81,7 +82,7 @@ struct ImportPlan {
 
     private mutating func parts(of post: AccountExport.Post, _ number: Int) -> [AccountExport.Post] {
         let there = hasPictures ? post.pictures.filter { $0.path != nil } : []
-        let pictures = Array(there.prefix(pictureLimit))
+        let pictures = Array(there.prefix(Self.pictureLimit))
         let others = post.pictures.filter { !hasPictures || $0.path == nil } + there.dropFirst(pictures.count)
         let words = Self.message(post.message, describing: others)
         let message = words.isEmpty && !pictures.isEmpty ? PostRules.wordlessMessage : words

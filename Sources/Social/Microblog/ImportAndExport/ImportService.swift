@@ -101,8 +101,7 @@ package final class ImportService: BlogService {
             known.posts.compactMap { post in TupleID(post.id).map { (id: $0, message: post.message) } }
             + formerMessages(of: user.name)
         var plan = ImportPlan(
-            export.posts, here: here, clock, hasPictures: archive != nil, postLength: site.current.postLength,
-            pictureLimit: pictureLimit)
+            export.posts, here: here, clock, hasPictures: archive != nil, postLength: site.current.postLength)
         var result = AccountImport(knownPosts: plan.knownPosts, leftOut: plan.leftOut)
         let ids = Set(here.map(\.id))
         func key(_ name: AccountName) -> AccountName {
@@ -212,11 +211,6 @@ package final class ImportService: BlogService {
 
     // MARK: - Posts
 
-    /// Imported posts are not sent to other instances, so `ClubLimits` hold for them.
-    private var pictureLimit: Int {
-        database.upgrade.offers(.clubLimits) ? BlogLimits.picturesPerClubPost : BlogLimits.picturesPerPost
-    }
-
     /// - Returns: the parts that could not be imported, or nil if the post was here already.
     private func schedule(
         _ post: AccountExport.Post, _ ids: [String: TupleID], of known: AccountExport,
@@ -232,7 +226,7 @@ package final class ImportService: BlogService {
         guard let time = post.time, time > clock.now else {
             throw BlogError(.invalid, "Their time has passed.")
         }
-        let pictures = post.pictures.filter { archive != nil && $0.path != nil }.prefix(pictureLimit)
+        let pictures = post.pictures.filter { archive != nil && $0.path != nil }.prefix(ImportPlan.pictureLimit)
         var (draft, leftOut) = try await add(Array(pictures), of: archive, to: draft(post), as: user)
         for picture in post.pictures where !pictures.contains(picture) {
             leftOut.add("Pictures of scheduled posts", draft.describe(picture) ? nil : picture.description)

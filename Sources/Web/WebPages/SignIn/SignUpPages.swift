@@ -140,7 +140,6 @@ struct SignUpPages: PageArea {
                 hint: say("Optional. It is shown above your posts, and may have spaces and any letters."),
                 isRequired: false, isProse: true)
             form.fields = [displayName, name, password]
-            if mail.addresses.areOfferedAtSignUp { form.fields.append(Self.addressField(say)) }
             return
         }
         (name.isRequired, password.isRequired) = (false, false)

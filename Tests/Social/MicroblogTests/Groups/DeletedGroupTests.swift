@@ -90,17 +90,12 @@ struct DeletedGroupTests {
         }
     }
 
-    @Test("Nothing is kept if the last member has left, or during an upgrade", arguments: [false, true])
-    func notKept(isUpgrading: Bool) async throws {
-        let level = isUpgrading ? Feature.previousRelease.level : FeatureLevels.highest
-        try await TestMicroblog.use(level: level, { $0.featureLevel = { level } }) { test in
+    @Test("Nothing is kept if the last member has left")
+    func notKept() async throws {
+        try await TestMicroblog.use { test in
             let groups = test.microblog.groups
             let id = try await groups.create(GroupSettings(title: "Solo"), owner: "bob", by: staff)
-            if isUpgrading {
-                try await groups.delete(id, by: staff)
-            } else {
-                try await groups.leave(id, as: test.signIn("bob"))
-            }
+            try await groups.leave(id, as: test.signIn("bob"))
             #expect(try await test.microblog.database.topicState(id).readers.isEmpty)
             await expectProblem(.notFound) { try await groups.deleted.bringBack(id, by: staff) }
         }

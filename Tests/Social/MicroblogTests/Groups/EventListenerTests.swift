@@ -76,23 +76,6 @@ struct EventListenerTests {
         }
     }
 
-    @Test("While a server would show it to everybody, the news of a deletion has no title")
-    func duringUpgrade() async throws {
-        try await TestMicroblog.use(level: 12, { $0.featureLevel = { 12 } }) { test in
-            let (blog, carol) = (test.microblog, try await test.signIn("carol"))
-            var draft = Draft(message: "Surprise party")
-            let start = EventTime(blog.clock.now + .days(9), offsetMinutes: 0)
-            draft.details.question = .event(
-                EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "Hall", isWeekly: false)))
-            let id = try await blog.posts.post(draft, as: carol)
-            _ = try await blog.posts.vote([0], in: id, as: test.signIn("bob"))
-            try await blog.posts.remove(id, as: carol)
-            let news = try await blog.timelines.statuses(blog.index.read { $0.limited.news(of: id) }, for: "bob")
-            let text = try #require(news.first).original.post.message
-            #expect(text.hasPrefix("Cancelled: ") && !text.contains("Surprise"))
-        }
-    }
-
     @Test(
         "A re-draft withdraws the cancellation, but another event at the same time does not",
         arguments: [

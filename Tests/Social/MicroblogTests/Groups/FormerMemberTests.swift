@@ -157,12 +157,4 @@ struct FormerMemberTests {
             }
         }
     }
-
-    @Test("cannot be marked while servers of the previous release run, which would not know the account")
-    func upgrade() async throws {
-        let level = Feature.previousRelease.level
-        try await TestMicroblog.use(level: level, { $0.featureLevel = { level } }) { test in
-            await expectProblem(.notReady) { try await leave("bob", test.microblog) }
-        }
-    }
 }

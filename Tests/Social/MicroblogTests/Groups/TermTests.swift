@@ -181,24 +181,6 @@ struct TermTests {
             #expect(club.told(of: .eventReminder) == ["bob", "bob", "mallory"])
         }
     }
-
-    @Test("Nothing is stored that a server of the previous release would drop")
-    func duringUpgrade() async throws {
-        try await TestMicroblog.use(level: 12, { $0.featureLevel = { 12 } }) { test in
-            let (blog, carol) = (test.microblog, try await test.signIn("carol"))
-            var draft = Draft(message: "Rehearsal")
-            let start = EventTime(blog.clock.now + .days(9), offsetMinutes: 0)
-            draft.details.question = .event(
-                EventPlan(Occasion(start: start, end: nil, zone: "UTC", place: "", isWeekly: true)))
-            let id = try await blog.posts.post(draft, as: carol)
-            await expectProblem(.notReady) { try await blog.events.chase(id, as: carol) }
-            await expectProblem(.notReady) { try await blog.events.setCancelled(true, id, because: "Snow", as: carol) }
-            await expectProblem(.notReady) {
-                try await blog.events.setCancelled(nil, andLater: [start.day + 7: true], id, because: "", as: carol)
-            }
-            try await blog.events.setCancelled(true, id, as: carol)
-        }
-    }
 }
 
 extension TestRehearsal {

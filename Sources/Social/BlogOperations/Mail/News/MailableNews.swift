@@ -19,16 +19,12 @@ struct MailableNews: BlogService {
         of name: AccountName, above first: TupleID, upTo last: TupleID = .max,
         where isWanted: (MailedNews.Item) -> Bool = { _ in true }
     ) -> [MailedNews.Item] {
-        // Servers of release 0.5.0 mail owners' posts one by one.
-        let hasBundles = database.upgrade.offers(.mailBundles)
         var items: [MailedNews.Item] = []
         index.read { state in
             func item(_ notification: BlogNotification) -> MailedNews.Item? {
                 let isOfEvent =
                     notification.post.flatMap(state.details).map { $0.event != nil || $0.news != nil } == true
-                return MailPace(
-                    notification.kind, isOfEvent: isOfEvent || !hasBundles && notification.kind == .groupNews
-                ).map {
+                return MailPace(notification.kind, isOfEvent: isOfEvent).map {
                     MailedNews.Item(notification, $0, at: clock.time(of: notification.id.tuple))
                 }
             }

@@ -135,8 +135,6 @@ final class NewsCollector: BlogService {
             if mails.count >= room { look(at: name) }
             return mails.count >= room
         }
-        let hasBundles = database.upgrade.offers(.mailBundles)
-        defer { if !hasBundles, record.newest > .zero { record.bundled[.ownersPost] = record.newest } }
         for item in items where item.pace == .event {
             if isFull() { return mails }
             record.reminders.removeAll { $0 < clock.firstID(at: now - MailableNews.reminderLifetime * 2) }
@@ -145,7 +143,6 @@ final class NewsCollector: BlogService {
             mails[mails.count - 1].event = item.event
         }
         record.newest = max(record.newest, newest[.event] ?? .zero)
-        guard hasBundles else { return mails }
         for kind in MailBundle.Kind.allCases where items.contains(where: { kind.paces.contains($0.pace) }) {
             let last = try await queue.marker(kind.rawValue, of: name)
             let (bundle, due) = MailBundle.next(kind, of: items, after: clock.time(of: last), at: now)

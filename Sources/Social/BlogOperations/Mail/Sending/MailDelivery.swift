@@ -21,9 +21,6 @@ struct MailDelivery: BlogService {
         case refused(MailRound.Refusal)
     }
 
-    /// The time after which another server takes over from one that died.
-    static let lease = Duration.seconds(10)
-
     let database: BlogDatabase
     let transport: MailTransport
     let letters: NewsLetters
@@ -33,20 +30,7 @@ struct MailDelivery: BlogService {
     /// The caller must have the claim on all mail.
     /// - Parameter mails: one mail, or several bundles for one person.
     func send(_ mails: [QueuedMail], by connection: SMTPConnection) async -> Outcome {
-        let outcome = await log.attempt(to: "send a mail") { () async throws -> Outcome? in
-            guard mails[0].news == nil, !database.upgrade.offers(.mailBundles) else {
-                return try await handOver(mails, by: connection)
-            }
-            // Servers of release 0.5.0 claim such mails one by one.
-            let claim = Claim(.mailing(mail: .unsigned(mails[0].number)), of: database)
-            guard try await claim.take(for: Self.lease) else { return nil }
-            let outcome = await claim.extended(by: Self.lease) {
-                await log.attempt(to: "send a mail") { try await handOver(mails, by: connection) }
-            }
-            try await claim.release()
-            return outcome
-        }
-        return outcome.flatMap { $0 } ?? .skipped
+        await log.attempt(to: "send a mail") { try await handOver(mails, by: connection) } ?? .skipped
     }
 
     private func handOver(_ mails: [QueuedMail], by connection: SMTPConnection) async throws -> Outcome {

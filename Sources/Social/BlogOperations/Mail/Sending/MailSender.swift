@@ -22,6 +22,8 @@ struct MailSender: BlogService {
         let accountMails: Set<UInt64>
     }
 
+    /// The time after which another server takes over from one that died.
+    private static let lease = Duration.seconds(10)
     /// Microsoft 365 allows three connections.
     private static let mostConnections = 3
     /// A shorter queue is not worth another login.
@@ -56,12 +58,12 @@ struct MailSender: BlogService {
 
     /// Queues news. If mails are due, it sends until none is left, or the queue pauses.
     mutating func work() async throws {
-        let claim = Claim(.mailing(mail: .string("news")), of: database)
+        let claim = Claim(.mailing, of: database)
         // The sending server queues news itself, and so learns of a cancellation at once.
         guard try await claim.state() == .free, try await dueWork(isRested: true) != nil,
-            try await claim.take(for: MailDelivery.lease)
+            try await claim.take(for: Self.lease)
         else { return }
-        await claim.extended(by: MailDelivery.lease) {
+        await claim.extended(by: Self.lease) {
             await log.attempt(to: "send mail") { try await sendAll(claim) }
             await close()
         }
@@ -125,7 +127,7 @@ struct MailSender: BlogService {
                 && work.round.hasFreshMails(connections.count > 1 ? Self.mostConnections : Self.longQueue)
             let batch = (0..<(isWide ? Self.mostConnections : 1)).map { _ in work.round.next() }.filter { !$0.isEmpty }
             guard !batch.isEmpty else { break }
-            guard try await claim.renew(for: MailDelivery.lease) else { throw BlogError.justChanged }
+            guard try await claim.renew(for: Self.lease) else { throw BlogError.justChanged }
             while connections.count < batch.count { connections.append(SMTPConnection(to: server)) }
             let outcomes = await send(batch)
             if let place = outcomes.firstIndex(where: { if case .accepted = $0 { true } else { false } }) {
