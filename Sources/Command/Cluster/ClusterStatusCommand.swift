@@ -21,7 +21,7 @@ struct ClusterStatusCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON, as GET /v1/cluster answers.")
     var json = false
 
-    @Flag(help: "Exit with 1 if there is any problem.")
+    @Flag(help: "Exit with 1 if there is any problem, except that no admin can be reached.")
     var check = false
 
     func run() async throws {
@@ -34,7 +34,7 @@ struct ClusterStatusCommand: AsyncParsableCommand {
         let diagnosis = ClusterDiagnosis(status, reports: reports)
         json ? Terminal.line(text) : show(status)
         if let failure = diagnosis.failure { throw CLIError(.unavailable, failure) }
-        if check, case let count = status.siteProblems.count, count > 0 {
+        if check, case let count = status.faults.count, count > 0 {
             throw CLIError(.failed, "the site has \(Figures.count(count, "problem"))")
         }
     }

@@ -18,7 +18,7 @@ enum ServerMetrics {
         return MetricFamily(
             name: "starling_problems", help: "Problems of the site and its servers, by kind, as this server sees them.",
             kind: .gauge,
-            series: SiteProblem.Kind.allCases.map { kind in
+            series: SiteProblem.Kind.allCases.filter(\.isFault).map { kind in
                 .init(
                     labels: [.init("kind", kind.rawValue)], value: .number(Double(problems.count { $0.kind == kind })))
             })

@@ -75,6 +75,7 @@ package enum Records {
         BackupPlan.layout.shape,
         ExpiringCertificate.layout.shape,
         ToldProblem.layout.shape,
+        AnsweredHeartbeat.layout.shape,
         OrderAttempts.layout.shape,
         SharedCertificate.layout.shape,
         PostponedPush.layout.shape,

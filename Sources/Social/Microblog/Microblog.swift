@@ -99,6 +99,8 @@ package final class Microblog: Sendable {
         package var backups: (any SiteBackups)?
         /// Whether the server refuses everybody but operators until the first account exists.
         package var needsAdmin = false
+        /// Whether `starling demo` runs this server.
+        package var isDemo = false
         /// The data of another cluster, if this server began with it.
         package var restored: RestoredData?
         /// The feature level that all servers of the cluster support; nil while it is unknown.
@@ -202,7 +204,7 @@ package final class Microblog: Sendable {
         backupMaker = logCopy.map(BackupMaker.init)
         problems = ProblemService(
             database: database, site: site, backups: backups, mail: mail, directory: settings.directory,
-            key: settings.serverKeys?.secretKey)
+            key: settings.serverKeys?.secretKey, isDemo: settings.isDemo)
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
             data: settings.directory, restored: settings.restored)

@@ -109,6 +109,7 @@ package struct GatewayServer: Sendable {
             await FederationEndpoint(address: address, cluster: "\(cluster.snapshot().id)")
         }
         settings.memberKeys = { await cluster.snapshot().memberKeys }
+        settings.isDemo = configuration.isDemo
         settings.largeResponses = configuration.memory.largeResponses
         settings.exportBytes = configuration.memory.exportBytes
         microblog = Microblog(store: store, settings: settings)

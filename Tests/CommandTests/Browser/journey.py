@@ -494,7 +494,8 @@ def hear_as_an_app(browser, alice):
 
 def lead_from_the_page(alice):
     alice.goto(f"{HERE}/cluster")
-    expect(alice.get_by_role("heading", name="Healthy")).to_be_visible()
+    expect(alice.locator(".quorum.healthy").get_by_role("heading", name="The servers answer")).to_be_visible()
+    expect(alice.get_by_role("heading", name="No admin can be reached")).to_be_visible()
     alice.get_by_role("link", name="Make leader").first.click()
     name = re.search(r"Make (\w+) the leader", alice.content()).group(1)
     # Only the newest sign-in counts as recent, so this browser is asked.

@@ -224,7 +224,8 @@ def look_after_the_place(anna, album):
     expect(anna.locator("#notice-secret")).to_have_value(f"{HERE}/new-password?code=" + anna.locator("#notice-secret").input_value()[-43:])
     album.add(anna, "admin-person", "Admin: a link for a forgotten password")
     anna.goto(f"{HERE}/cluster")
-    expect(anna.get_by_role("heading", name="Healthy")).to_be_visible()
+    expect(anna.locator(".quorum.healthy").get_by_role("heading", name="The servers answer")).to_be_visible()
+    expect(anna.get_by_role("heading", name="No admin can be reached")).to_be_visible()
     album.add(anna, "admin-servers", "Admin: the servers")
 
 

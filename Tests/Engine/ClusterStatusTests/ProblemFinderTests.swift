@@ -47,7 +47,8 @@ struct ProblemFinderTests {
         case .backupTrial: status.site?.backups.trialError = "secret"
         case .backupSameDisk: status.site?.backups.isOnSameDisk = true
         case .backupKept: status.site?.backups.keptLonger = "secret"
-        case .backupPublic: status.site?.backups.openBucket = "secret"
+        case .backupRefused: status.site?.backups.openBucket = "secret"
+        case .adminUnreachable: status.site?.lacksAdminContact = true
         case .mailPaused: status.site?.mailPause = .init(remedy: "Wait.", reply: "451 later")
         case .rolledBack: status.site?.backups.isRolledBack = true
         case .backupOld: status.site?.backups.missing = .old(days: 3)
@@ -75,6 +76,34 @@ struct ProblemFinderTests {
         #expect(found.map(\.detail) == ["strangers can read it", "no right to delete"])
         #expect(found.map(\.isWarning) == [false, true])
         #expect(found.allSatisfy { $0.kind.page == "/admin/backups" && !$0.kind.concernsVisitors })
+    }
+
+    @Test("A heartbeat of any member reaches the admins, and programs that watch the site see no fault") func contact()
+    {
+        var status = ClusterStatus.sample()
+        status.site?.lacksAdminContact = true
+        status.site?.heartbeats = ["former"]
+        #expect(status.siteProblems.map(\.kind) == [.adminUnreachable] && status.faults.isEmpty)
+        status.site?.heartbeats = ["c"]
+        #expect(status.siteProblems.isEmpty)
+    }
+
+    @Test("Only harm that is yet to come, and not within days, is a mere warning") func warnings() {
+        func isMere(_ change: (inout ClusterStatus) -> Void) -> Bool? {
+            var status = ClusterStatus.sample()
+            change(&status)
+            return status.siteProblems.first?.isMereWarning
+        }
+        let mere = SiteProblem.Kind.allCases.filter { kind in
+            kind != .dnsRecords && isMere { Self.cause(kind, &$0) } == true
+        }
+        #expect(mere == [.roomForPosts, .backupSameDisk, .backupKept, .adminUnreachable])
+        for days in [2, 4] as [UInt64] {
+            let end = 1_700_000_000 + days * 86_400
+            let certificate = SiteFacts.Certificate(server: "a", expires: end, file: nil, renewalError: "")
+            #expect(isMere { $0.site?.certificates = [certificate] } == (days == 4))
+            #expect(isMere { $0["c"].report?.peerCertificateExpires = end } == (days == 4))
+        }
     }
 
     @Test("An overload and a stop are no problems") func overload() {
@@ -157,7 +186,8 @@ struct ProblemFinderTests {
         #expect("\(problem.remedy)".contains("again at 2023-11-14 23:13:20 UTC"))
         status.giveName()
         status.kill("c")
-        #expect(status.siteProblems.last.map { "\($0.remedy)".hasPrefix("Each address of the site’s name") } == true)
+        #expect(
+            status.siteProblems.last.map { "\($0.remedy)".hasPrefix("The certificate authority would not") } == true)
         status.site?.certificates[0].expires = 0
         #expect(status.siteProblems.last.map { "\($0.title)" } == "There is no certificate yet")
     }

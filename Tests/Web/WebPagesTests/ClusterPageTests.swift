@@ -133,6 +133,27 @@ struct ClusterPageTests {
         }
     }
 
+    @Test(
+        "tells only admins that none of them can be reached, unless there are no accounts or this is the demo",
+        arguments: [false, true])
+    func unreachable(isDemo: Bool) async throws {
+        let title = "No admin can be reached"
+        try await withServer(cluster: FakeCluster(reachable: [true, true, true]), configured: { $0.isDemo = isDemo }) {
+            client in
+            #expect(try await !client.get("/cluster").body.contains(title))
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            for path in ["/admin", "/cluster", "/admin/mail"] {
+                let page = try await alice.page(path)
+                #expect(page.text.contains(title) == !isDemo, "\(path)")
+                #expect(isDemo || page.links.contains { $0.address == "/admin/mail" }, "\(path)")
+            }
+            let text = try await alice.page("/cluster").text
+            #expect(text.contains("One of them can fail") && text.contains("Healthy") == isDemo)
+            #expect(try await !client.get("/cluster").body.contains(title))
+        }
+    }
+
     @Test("The admins' first page opens without a majority, and says what is wrong")
     func overviewWithoutLeader() async throws {
         try await withServer(cluster: FakeCluster(leader: nil, reachable: [true, false, false])) { client in

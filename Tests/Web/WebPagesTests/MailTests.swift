@@ -175,6 +175,17 @@ struct MailTests {
         }
     }
 
+    @Test("The page asks an admin for an address until one can be reached")
+    func adminAddress() async throws {
+        try await MailingSite.use { site in
+            let page = try await site.ada.page("/admin/mail")
+            #expect(page.text.contains("No admin can be reached"))
+            #expect(page.links.contains { $0.address == "/account/email" })
+            try await site.addAddress(of: site.ada)
+            #expect(try await !site.ada.page("/admin/mail").text.contains("No admin can be reached"))
+        }
+    }
+
     @Test("Admins see a pause, and a mail that was given up")
     func trouble() async throws {
         try await MailingSite.use { site in

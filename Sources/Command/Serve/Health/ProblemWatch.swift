@@ -6,7 +6,7 @@ import OutgoingHTTP
 import Synchronization
 import Timeouts
 
-/// Has this server tell of lasting problems, and call the address of `heartbeat-url` while there are none.
+/// Has this server tell of lasting problems, and call the address of `heartbeat-url` while there are none but warnings.
 final class ProblemWatch: Sendable {
     struct Settings {
         var heartbeat: OutgoingURL?
@@ -21,8 +21,10 @@ final class ProblemWatch: Sendable {
     private let service: ProblemService
     private let settings: Settings
     private let log: ServerLog
-    /// When the teller last found no lasting problem; nil if it has found one since.
+    /// When the teller last found nothing that stops the heartbeat; nil if it has found something since.
     private let wellAt = Mutex<ContinuousClock.Instant?>(nil)
+    /// Whether the address of `heartbeat-url` has answered since the start.
+    private let hasAnswered = Mutex(false)
 
     init(_ server: Server, _ service: ProblemService, _ settings: Settings, log: ServerLog) {
         (self.server, self.service, self.settings, self.log) = (server, service, settings, log)
@@ -44,13 +46,22 @@ final class ProblemWatch: Sendable {
             } else {
                 await teller.look(at: server.status.cluster, time: .now - began)
                 server.note(site: teller.facts)
-                wellAt.withLock { [isWell = !teller.hasLastingProblems] in $0 = isWell ? .now : nil }
+                wellAt.withLock { [isWell = !teller.stopsHeartbeat] in $0 = isWell ? .now : nil }
+                if let facts = teller.facts { await noteHeartbeat(facts) }
             }
             let asleepAt = ContinuousClock.now
             await Task.pause(for: pause)
             hasOverslept = .now - asleepAt > Self.standstill
         }
         await calling
+    }
+
+    /// A mistyped address must not count as a way to reach the admins, so a heartbeat is stored only once it has been answered.
+    private func noteHeartbeat(_ facts: SiteFacts) async {
+        let (name, hasHeartbeat) = (server.name, settings.heartbeat != nil)
+        guard facts.heartbeats.contains(name) != hasHeartbeat, !hasHeartbeat || hasAnswered.withLock({ $0 }), isWell
+        else { return }
+        await service.note(hasHeartbeat: hasHeartbeat, of: name)
     }
 
     private var isWell: Bool {
@@ -75,6 +86,7 @@ final class ProblemWatch: Sendable {
             if let failure, !hasFailed { log.warn("could not call the address of heartbeat-url: \(failure)") }
             if failure == nil, hasFailed { log.say("the address of heartbeat-url answers again") }
             hasFailed = failure != nil
+            if !hasFailed { hasAnswered.withLock { $0 = true } }
             pause = Self.heartbeatPause / settings.lapse / (hasFailed ? 4 : 1)
         }
     }

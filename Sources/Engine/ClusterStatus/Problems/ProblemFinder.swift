@@ -10,6 +10,8 @@ struct ProblemFinder {
     private static let (leastFreeBytes, leastFreeShare): (UInt64, UInt64) = (1 << 30, 10)
     private static let nearlyFull = 0.8
     private static let certificateWarningSeconds: UInt64 = 14 * 86_400
+    /// A weekly reminder could miss the last days of a certificate.
+    private static let certificateAlarmSeconds: UInt64 = 3 * 86_400
 
     private let status: ClusterStatus
     /// The reachable members that have sent a report.
@@ -30,8 +32,15 @@ struct ProblemFinder {
         let found =
             silentServers + sickServers + missingLinks + conditions + space + files + certificates + machines + backups
             + mail + (name.map { NameProblems($0).all } ?? [])
-        guard found.count > 1 else { return found }
-        return SiteProblem.Kind.allCases.flatMap { kind in found.filter { $0.kind == kind } }
+        guard !found.isEmpty else { return [] }
+        return SiteProblem.Kind.allCases.flatMap { kind in found.filter { $0.kind == kind } }.map(addingAddresses)
+    }
+
+    private func addingAddresses(to problem: SiteProblem) -> SiteProblem {
+        var problem = problem
+        let members = status.members.filter { problem.servers.contains($0.name) && !$0.peerAddress.isEmpty }
+        problem.addresses = members.map { .init(server: $0.name, endpoint: $0.peerAddress) }
+        return problem
     }
 
     // MARK: - Servers and links
@@ -165,15 +174,23 @@ struct ProblemFinder {
                     first, of: web.map(\.server), now: now,
                     isUrgent: first.expires < now + Self.certificateWarningSeconds,
                     prospect: name?.orderProspect ?? .good))
+            found[found.count - 1].isImminent = first.expires < now + Self.certificateAlarmSeconds
         }
         let peers = reporting.filter { $0.report.peerCertificateExpires ?? .max < now + Self.certificateWarningSeconds }
         if let expires = peers.compactMap(\.report.peerCertificateExpires).min() {
             found.append(.peerCertificate(of: peers.map(\.member.name), expires: expires, hasExpired: expires <= now))
+            found[found.count - 1].isImminent = expires < now + Self.certificateAlarmSeconds
         }
         return found
     }
 
-    private var mail: [SiteProblem] { status.site?.mailPause.map { [.pausedMail($0)] } ?? [] }
+    private var mail: [SiteProblem] {
+        guard let site = status.site else { return [] }
+        // One heartbeat is enough, because each server knows all problems.
+        let isUnreachable = site.lacksAdminContact && !status.members.contains { site.heartbeats.contains($0.name) }
+        return [site.mailPause.map(SiteProblem.pausedMail), isUnreachable ? SiteProblem.unreachableAdmins : nil]
+            .compactMap { $0 }
+    }
 
     private var backups: [SiteProblem] {
         guard let site = status.site?.backups else { return [] }

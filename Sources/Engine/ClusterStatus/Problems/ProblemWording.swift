@@ -6,14 +6,19 @@ extension SiteProblem {
     // MARK: - Servers and links
 
     static func tooFewServers(silent: [String], alive: Int, of voters: Int, seenBy server: String) -> Self {
-        Self(
+        let check = Phrase(
+            "Check whether the site opens on \(list(silent)). If it does, only the network of \(server) is broken. If not, start the missing servers again."
+        )
+        let help = "starling operator recover --help"
+        let recovery = Phrase(
+            "If their machines are gone for good, a remaining server can go on without them. “\(help)” says how."
+        )
+        return Self(
             .noLeader, of: silent, Phrase("Too few servers"),
             consequence: Phrase(
                 "Server \(server) reaches only \(alive) of \(voters) servers, and \(voters / 2 + 1) are needed. Nothing can be posted or changed there."
             ),
-            remedy: Phrase(
-                "Check whether the site opens on \(list(silent)). If it does, only the network of \(server) is broken. If not, start the missing servers again."
-            )
+            remedy: Phrase("\(check) \(recovery)")
         ).with(command: silent.map(restart).joined(separator: "\n"))
     }
 
@@ -30,6 +35,7 @@ extension SiteProblem {
         let repair = Phrase(
             "Start \(server) again, on its machine. It catches up by itself. If its machine or disk is gone for good, replace the server."
         )
+        let remedy = Phrase("\(repair) \(replacement(of: server))")
         let detour = Phrase(
             "Meanwhile its address in the DNS makes some visitors wait, and can keep the certificate from being renewed. Remove this record until then: \(records.joined(separator: ", "))"
         )
@@ -39,7 +45,7 @@ extension SiteProblem {
                 ? Phrase(
                     "The other servers do its work. If another one fails, nothing can be posted until one is back.")
                 : Phrase("The other servers do its work."),
-            remedy: records.isEmpty ? repair : Phrase("\(repair) \(detour)")
+            remedy: records.isEmpty ? remedy : Phrase("\(remedy) \(detour)")
         ).with(command: restart(server))
     }
 
@@ -51,9 +57,10 @@ extension SiteProblem {
     }
 
     static func brokenDisk(_ server: String) -> Self {
-        sick(
+        let check = Phrase("Check the disk on its machine. If it is broken, replace the server.")
+        return sick(
             server, Phrase("The disk of server \(server) does not work"),
-            Phrase("Check the disk on its machine. If it is broken, replace the server.")
+            Phrase("\(check) \(replacement(of: server))")
         ).with(command: "sudo dmesg --level err,warn")
     }
 
@@ -244,7 +251,7 @@ extension SiteProblem {
         }
         guard prospect == .good else {
             return Phrase(
-                "Each address of the site’s name must lead to port 80 of a running server. Solve the other problems, and the servers get a certificate by themselves."
+                "The certificate authority would not find the site under its name. Solve the other problems, and the servers get a certificate by themselves."
             )
         }
         guard let next = one.nextTry, next > now else {
@@ -270,7 +277,17 @@ extension SiteProblem {
             : Phrase("The certificate of \(list(servers)) expires soon")
     }
 
-    // MARK: - Backups
+    // MARK: - Mail
+
+    static var unreachableAdmins: Self {
+        Self(
+            .adminUnreachable, Phrase("No admin can be reached"),
+            consequence: Phrase("If a server or a backup fails, nobody gets a message."),
+            remedy: Phrase(
+                "Connect a mailbox on the page E-mail, and confirm an admin’s address. Push notifications for an admin also solve this, and so does the setting heartbeat-url."
+            )
+        ).with(isWarning: true)
+    }
 
     static func pausedMail(_ pause: SiteFacts.MailPause) -> Self {
         Self(
@@ -280,6 +297,8 @@ extension SiteProblem {
         )
         .with(detail: pause.reply.isEmpty ? nil : pause.reply)
     }
+
+    // MARK: - Backups
 
     static func failedBackup(_ error: String) -> Self {
         Self(.backupFailed, Phrase("The last backup has failed"), consequence: backupRisk, remedy: checkBackups)
@@ -334,7 +353,7 @@ extension SiteProblem {
     /// Only the detail says that strangers can read the bucket, because they can read the other words, too.
     static func openBucket(_ finding: String) -> Self {
         Self(
-            .backupPublic, Phrase("The bucket for backups is refused"),
+            .backupRefused, Phrase("The bucket for backups is refused"),
             consequence: Phrase("The servers write nothing there until its settings are corrected."),
             remedy: Phrase("The page Backups has the reason, and says what to change. Do that at once.")
         ).with(detail: finding)
@@ -359,6 +378,12 @@ extension SiteProblem {
     // MARK: - Parts
 
     private static func restart(_ server: String) -> String { "sudo systemctl restart starling@\(server)" }
+
+    /// This is not part of `command`, because people paste that as a whole.
+    private static func replacement(of server: String) -> Phrase {
+        let command = "sudo starling cluster replace \(server)"
+        return Phrase("To replace it, run “\(command)” on a machine that works.")
+    }
 
     private static func date(_ seconds: UInt64) -> String {
         String(Timestamp.iso8601(milliseconds: min(seconds, 1 << 37) * 1_000).prefix(10))

@@ -54,6 +54,10 @@ package struct SiteFacts: Sendable, Equatable {
 
     /// Nil while the mail server works, or mail is off.
     package var mailPause: MailPause?
+    /// Whether the site has accounts, and neither a mail nor a push would reach any admin.
+    package var lacksAdminContact = false
+    /// The servers whose `heartbeat-url` has answered, including former members.
+    package var heartbeats: [String] = []
     package var backups = Backups()
     package var certificates: [Certificate] = []
 

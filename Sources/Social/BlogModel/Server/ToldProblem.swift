@@ -22,13 +22,19 @@ package struct ToldProblem: Equatable, Sendable {
 
     package static func template(key: String) -> Template { layout.template([.key: .string(key)], last: .map) }
 
+    /// Release 0.6.0 would take a problem that it does not know for solved, but it skips a record without `title`.
+    private static func titleEntry(of key: String) -> String {
+        ["admin-unreachable", "backup-kept", "backup-refused"].contains(key) ? "words" : "title"
+    }
+
     package init(key: String, title: Phrase, servers: [String], isWarning: Bool, time: WallTime) {
         (self.key, self.title, self.servers, self.isWarning, self.time) = (key, title, servers, isWarning, time)
     }
 
     package init?(_ fields: [Value]) {
         guard let row = Self.layout.row(fields), let key = row[.key].text, let entries = row[.map].entries,
-            let title = entries["title"].flatMap(Phrase.init(stored:)), let time = entries["time"]?.time,
+            let title = entries[Self.titleEntry(of: key)].flatMap(Phrase.init(stored:)),
+            let time = entries["time"]?.time,
             case .list(let servers)? = entries["servers"]
         else { return nil }
         self.init(
@@ -42,7 +48,8 @@ package struct ToldProblem: Equatable, Sendable {
             case .key: .string(key)
             case .map:
                 .map([
-                    "servers": .list(servers.map { .string($0) }), "time": .time(time), "title": title.stored,
+                    "servers": .list(servers.map { .string($0) }), "time": .time(time),
+                    Self.titleEntry(of: key): title.stored,
                     "warning": isWarning ? .bool(true) : nil,
                 ])
             }

@@ -41,14 +41,14 @@ struct DirectMail {
         saved = await saving.value(within: Self.diskTimeout) == true ? .some(current) : .none
     }
 
-    /// Mails each admin the lasting problems that they have not heard of today.
+    /// Mails each admin the lasting problems that they have not heard of lately.
     /// - Parameter told: the problems that the cluster has told.
     mutating func send(_ history: ProblemHistory, told: [ToldProblem]) async {
         guard let contacts else { return }
         let now = service.clock.now
         for mailbox in contacts.mailboxes {
             for news in ProblemNews.due(history, told: mailed[mailbox.name, default: []] + told, now: now) {
-                guard case .problem = news else { continue }
+                guard case .problem = news, news.isMailed else { continue }
                 guard await send(news, to: mailbox, contacts, at: now) else { break }
                 news.note(in: &mailed[mailbox.name, default: []], at: now)
             }

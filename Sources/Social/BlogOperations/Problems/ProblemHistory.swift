@@ -53,7 +53,8 @@ struct ProblemHistory {
         let calm = endedAt[problem.key] == nil ? times.lasting : times.long
         var episode = episodes[problem.key] ?? Episode(problem: problem, spans: [], isPresent: false, calm: calm)
         let start = episode.isPresent ? episode.spans.popLast()?.start ?? now : now
-        let delay = problem.kind.isPassing ? times.long : times.lasting
+        // The admin of a new site needs some time for the first steps.
+        let delay = problem.kind.isPassing || problem.kind == .adminUnreachable ? times.long : times.lasting
         episode.spans = episode.spans.filter { now - $0.end < delay * 2 } + [(start, now)]
         (episode.problem, episode.isPresent) = (problem, true)
         let present = episode.spans.reduce(Duration.zero) { $0 + ($1.end - $1.start) }
@@ -69,8 +70,10 @@ struct ProblemHistory {
         episodes.values.filter { $0.isPresent && $0.isLasting }.map(\.problem).sorted { $0.key < $1.key }
     }
 
-    /// Whether a problem has stayed away for long enough, while this server could have seen it.
-    func isOver(_ key: String, of servers: [String]) -> Bool { episodes[key] == nil && hasSeen(servers) }
+    /// Whether a problem has stayed away for long enough, while this server could have seen it. It cannot see the kinds of a later release.
+    func isOver(_ key: String, of servers: [String]) -> Bool {
+        episodes[key] == nil && SiteProblem.knows(key: key) && hasSeen(servers)
+    }
 
     /// Whether the site and these servers have lately been in view without a break.
     private func hasSeen(_ servers: [String]) -> Bool {

@@ -5,7 +5,7 @@ import Localization
 
 /// Something to tell about a problem.
 enum ProblemNews {
-    /// The problem is new, has become worse, or was last told a day ago.
+    /// The problem is new, has become worse, or is due for its reminder.
     case problem(SiteProblem, former: ToldProblem?)
     case solved(ToldProblem)
 
@@ -15,8 +15,9 @@ enum ProblemNews {
             guard let former = told.first(where: { $0.key == problem.key }) else {
                 return .problem(problem, former: nil)
             }
+            let period: TimeSpan = problem.isMereWarning ? .days(7) : .days(1)
             // The clock may have been ahead then.
-            let isOld = now >= former.time + .days(1) || former.time >= now + .days(1)
+            let isOld = now >= former.time + period || former.time >= now + .days(1)
             return isOld || former.isWarning && !problem.isWarning ? .problem(problem, former: former) : nil
         }
         return problems + told.filter { history.isOver($0.key, of: $0.servers) }.map(ProblemNews.solved)
@@ -35,6 +36,9 @@ enum ProblemNews {
         case .solved(let told): told
         }
     }
+
+    /// A mail about a pause of mail could arrive only after that pause.
+    var isMailed: Bool { key != SiteProblem.Kind.mailPaused.rawValue }
 
     /// The record once this is told; nil if none remains.
     func record(at now: WallTime) -> ToldProblem? {
@@ -62,11 +66,15 @@ enum ProblemNews {
         switch self {
         case .problem(let problem, _):
             let command = problem.command.map { [Phrase(verbatim: "    " + $0.replacing("\n", with: "\n    "))] } ?? []
+            let addresses = problem.addresses.map { Phrase("Server \($0.server) has the address \($0.endpoint).") }
+            let outlook =
+                problem.isMereWarning
+                ? Phrase("You hear of this again each week, and when it is solved.")
+                : Phrase("You hear of this again each day, and when it is solved.")
+            let opening = [problem.title.sentence, problem.consequence] + addresses
             var letter = Letter(
-                subject: Phrase("Your site"),
-                paragraphs: [problem.title.sentence, problem.consequence, problem.remedy] + command + [
-                    Phrase("You hear of this again each day, and when it is solved.")
-                ], quote: problem.detail ?? "", path: problem.kind.page)
+                subject: Phrase("Your site"), paragraphs: opening + [problem.remedy] + command + [outlook],
+                quote: problem.detail ?? "", path: problem.kind.page)
             letter.headline = mailbox.say(problem.title)
             return letter
         case .solved(let told):

@@ -13,14 +13,17 @@ package struct ProblemService: BlogService {
     let backups: BackupService
     let mail: MailService
     let contactFile: AdminContactFile
+    /// The demo's user sits at its terminal, and needs no mail.
+    private let isDemo: Bool
 
     /// - Parameters:
     ///   - directory: the data directory; nil in tests.
     ///   - key: this server's secret key, if it has one.
     package init(
         database: BlogDatabase, site: SiteService, backups: BackupService, mail: MailService, directory: String?,
-        key: [UInt8]?
+        key: [UInt8]?, isDemo: Bool
     ) {
+        self.isDemo = isDemo
         (self.database, self.site, self.backups, self.mail) = (database, site, backups, mail)
         contactFile = AdminContactFile(directory: directory, key: key)
     }
@@ -42,7 +45,46 @@ package struct ProblemService: BlogService {
             facts.mailPause = try await mail.pause().map {
                 .init(remedy: $0.problem.advice, reply: $0.problem.detailWithoutAddresses)
             }
+            if !isDemo, try await site.accounts.hasAccounts() { facts.lacksAdminContact = try await !reachesAdmin() }
+            facts.heartbeats = try await heartbeats()
             return facts
+        }
+    }
+
+    /// Whether a mail or a push from `tell` would go to any admin.
+    private func reachesAdmin() async throws -> Bool {
+        for name in admins {
+            let isPushed = mail.notifications.pushSubscriptions(of: name).contains {
+                $0.subscription.policy != .none
+                    && AppTypes.pushed(.accountNotice, alerts: $0.subscription.alerts) != nil
+            }
+            if isPushed { return true }
+            if try await mailbox(of: name) != nil { return true }
+        }
+        return false
+    }
+
+    /// Nil if mail is off, or the account has no confirmed address.
+    private func mailbox(of name: AccountName) async throws -> Mailbox? {
+        guard mail.isOn else { return nil }
+        return try await MailQueue(database: database).mailbox(Mailbox.template(of: name), .local)
+    }
+
+    private func heartbeats() async throws -> [String] {
+        try await server.readAllPages(AnsweredHeartbeat.all, from: BlogSpaces.settings, consistency: .local)
+            .compactMap { AnsweredHeartbeat.server(in: $0.tuple.fields) }
+    }
+
+    /// Stores whether a server has a heartbeat, so that all servers agree whether an admin can be reached.
+    package func note(hasHeartbeat: Bool, of name: String) async {
+        await log.attempt(to: "note this server's heartbeat") {
+            guard try await site.accounts.hasAccounts(), try await heartbeats().contains(name) != hasHeartbeat else {
+                return
+            }
+            let (fields, space) = (AnsweredHeartbeat.fields(of: name), BlogSpaces.settings)
+            var steps: [Transaction.Step] = [.takeIfAny(space: space, .init(exactly: fields))]
+            if hasHeartbeat { steps.append(.write(fields, to: space)) }
+            try await database.commit(BlogTransaction(steps))
         }
     }
 
@@ -63,12 +105,12 @@ package struct ProblemService: BlogService {
     /// Notifies and mails all admins in one transaction, unless another server was first.
     func tell(_ news: ProblemNews) async throws {
         let queue = MailQueue(database: database)
+        // The facts are some seconds old, and a pause that is over stays untold.
+        if case .problem(let problem, _) = news, problem.kind == .mailPaused, try await mail.pause() == nil { return }
         var steps = steps(toReplace: news.former, by: news.record(at: clock.now), key: news.key)
         for name in admins {
             steps += Self.steps(toNotify: name, of: news)
-            guard mail.isOn,
-                let mailbox = try await queue.mailbox(Mailbox.template(of: name), .local)
-            else { continue }
+            guard news.isMailed, let mailbox = try await mailbox(of: name) else { continue }
             steps += try await queue.steps(toSend: news.letter(to: mailbox), to: mailbox)
         }
         try await database.commitUnlessChanged(BlogTransaction(steps))

@@ -31,7 +31,8 @@ package struct ProblemTeller {
         direct = DirectMail(service)
     }
 
-    package var hasLastingProblems: Bool { !history.lasting.isEmpty }
+    /// Whether a problem lasts that is more than a warning.
+    package var stopsHeartbeat: Bool { history.lasting.contains { !$0.isMereWarning } }
 
     /// See `ProblemHistory.noteStandstill`.
     package mutating func noteStandstill(at time: Duration) { history.noteStandstill(at: time) }
@@ -52,7 +53,8 @@ package struct ProblemTeller {
             writeLog(news.logLine, news.record(at: now) != nil)
             news.note(in: &logged, at: now)
         }
-        if unstored.isEmpty, hasLastingProblems, Self.able(in: status).isEmpty, Self.teller(in: status) != status.server
+        if unstored.isEmpty, !history.lasting.isEmpty, Self.able(in: status).isEmpty,
+            Self.teller(in: status) != status.server
         {
             // Another server may be mailing by itself. When writes succeed again, it must store that before this one tells.
             next.write = time + times.short
@@ -110,8 +112,8 @@ package struct ProblemTeller {
     private mutating func mailAlone(_ status: ClusterStatus, at time: Duration) async {
         guard Self.teller(in: status) == status.server else { return }
         let now = service.clock.now
-        for news in ProblemNews.due(history, told: unstored + told, now: now) where news.record(at: now) != nil {
-            news.note(in: &unstored, at: now)
+        for news in ProblemNews.due(history, told: unstored + told, now: now) where news.isMailed {
+            if case .problem = news { news.note(in: &unstored, at: now) }
         }
         guard time >= next.mail else { return }
         next.mail = time + times.short

@@ -40,6 +40,8 @@ struct ClusterPageView: FramedView {
             url = "/cluster/\(kind.rawValue)/\(member.id.rawValue)\(key)"
         }
 
+        init(_ text: String, url: String) { (self.text, self.url, label) = (text, url, text) }
+
         init(replacing member: MemberStatus, _ say: Language) {
             text = say("Replace \(member.name)")
             (label, url) = (text, "/cluster/replace/\(member.id.rawValue)")
@@ -99,7 +101,8 @@ struct ClusterPageView: FramedView {
         // Hide the frame's warning, because the page explains the problem better.
         self.frame.banner = nil
         let shown = status.siteProblems.filter { isOperator || $0.kind.concernsVisitors }
-        quorum = QuorumView(status, shown: shown, say)
+        let faults = shown.filter(\.kind.isFault)
+        quorum = QuorumView(status, shown: faults, say)
         showsLogs = isDemo
         showsQueues = isOperator
         needsMachines = isAdmin && invitesMachines && status.voters.count < 3
@@ -107,8 +110,9 @@ struct ClusterPageView: FramedView {
         map = ClusterMap.svg(status, say)
         problems = (isOperator ? shown : []).map { problem in
             var view = ProblemView(problem, isDemo: isDemo, say)
-            // The summary has the first problem's title and consequence.
-            if problem == shown.first { (view.title, view.consequence) = (say("What to do"), nil) }
+            // The summary has the first fault's title and consequence.
+            if problem == faults.first { (view.title, view.consequence) = (say("What to do"), nil) }
+            if problem.kind == .adminUnreachable { view.repair = Action(say("Set up notifications"), url: view.url) }
             if isAdmin, !isDemo, status.leader != nil, [.serverDown, .serverSick].contains(problem.kind),
                 let member = status.members.first(where: { problem.servers.contains($0.name) })
             {

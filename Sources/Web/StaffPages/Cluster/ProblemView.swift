@@ -18,7 +18,7 @@ struct ProblemView: Encodable, Sendable {
     var url: String
     /// Whether the server may have been cut or paused in the demo.
     var offersHealing = false
-    /// The link that replaces or removes a broken server.
+    /// The link that solves the problem, such as the one that replaces a broken server.
     var repair: ClusterPageView.Action?
 
     /// - Parameter isDemo: whether `starling demo` starts the servers.

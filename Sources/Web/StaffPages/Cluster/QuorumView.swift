@@ -11,7 +11,7 @@ struct QuorumView: Encodable, Sendable {
     let heading: String
     let text: String
 
-    /// - Parameter shown: those of the status's problems that the viewer may see.
+    /// - Parameter shown: those of the status's faults that the viewer may see.
     init(_ status: ClusterStatus, shown: [SiteProblem], _ say: Language) {
         let (state, spare): (State, Int)
         spare = FailureTolerance.spareVoters(in: status)
@@ -41,7 +41,7 @@ struct QuorumView: Encodable, Sendable {
         let outlook: String? =
             switch spare {
             case 0 where status.voters.count < 3: say("If one fails, nothing can be posted until it is back.")
-            case 0 where status.siteProblems.isEmpty && NameCheck(status)?.spareMachines == 0:
+            case 0 where status.faults.isEmpty && NameCheck(status)?.spareMachines == 0:
                 say("They cannot tell whether visitors would still find the site if one failed.")
             case 0: nil
             case 1: say("One of them can fail, and everything keeps working.")

@@ -1,3 +1,4 @@
+import ClusterStatus
 import HTTPServer
 import HTTPMessages
 import Localization
@@ -94,9 +95,11 @@ struct MailServerPages: PageArea {
                     "Since \(Timestamp.readable($0.since)). Next attempt: \(Timestamp.readable($0.due)). Mails that wait: \(say.number(overview.waiting.count))."
                 ))
         }
+        let unreachable = await statusWithFacts().siteProblems.first { $0.kind == .adminUnreachable }
         let view = MailServerView(
             frame: await frames.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
             tabs: adminTabs.tabs(.mail, viewer), problem: outcome.problem, isOn: overview.settings != nil, pause: pause,
+            unreachable: unreachable.map { ProblemView($0, isDemo: false, say) },
             sizeWarning: needed > Self.usualDailyLimit ? sizeWarning : nil,
             hasTexts: try await mail.texts() == .on, host: server.host,
             port: server.port == server.security.defaultPort ? "" : String(server.port),
@@ -126,6 +129,8 @@ struct MailServerView: FramedView {
     var problem: String?
     var isOn: Bool
     var pause: Pause?
+    /// Nil if an admin can be reached.
+    var unreachable: ProblemView?
     var sizeWarning: String?
     var hasTexts: Bool
     var host: String

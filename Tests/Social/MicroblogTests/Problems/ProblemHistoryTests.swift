@@ -1,9 +1,12 @@
-import BlogModel
 import ClusterStatus
+import Localization
 import SampleStatus
 import Testing
+import TupleSpace
 
+@testable import BlogModel
 @testable import BlogOperations
+@testable import BlogStore
 
 @Suite("When a problem is told")
 struct ProblemHistoryTests {
@@ -78,6 +81,57 @@ struct ProblemHistoryTests {
         var watcher = Watcher()
         watcher.watch(for: 4_000) { $0.fail(.indexBuilt, at: "c") }
         #expect(watcher.lines == ["60 problem: Server c is starting"])
+    }
+
+    @Test("again only after a week if it is a mere warning") func weekly() {
+        var watcher = Watcher()
+        for _ in 0..<15 {
+            watcher.watch(for: 600) { $0.site?.backups.isOnSameDisk = true }
+            watcher.seconds += 86_400 - 600
+        }
+        let line = "problem: The backups are only on the server’s own disk"
+        #expect(watcher.lines == ["5 \(line)", "10085 \(line)", "20165 \(line)"])
+    }
+
+    @Test("after an hour if no admin can be reached") func unreachable() {
+        var watcher = Watcher()
+        watcher.watch(for: 4_000) { $0.site?.lacksAdminContact = true }
+        #expect(watcher.lines == ["60 problem: No admin can be reached"])
+    }
+
+    @Test("and a kind of a later release is not called solved") func laterKind() {
+        var watcher = Watcher()
+        watcher.told = ["no-coffee", "clock c"].map {
+            ToldProblem(key: $0, title: .init(verbatim: $0), servers: [], isWarning: false, time: .epoch)
+        }
+        watcher.watch(for: 600)
+        #expect(watcher.lines == ["5 solved: clock c"])
+    }
+
+    @Test(
+        "and release 0.6.0 cannot read the record of a kind that it lacks",
+        arguments: [.adminUnreachable, .backupKept, .backupRefused, .backupOld] as [SiteProblem.Kind])
+    func earlierRelease(_ kind: SiteProblem.Kind) {
+        let told = ToldProblem(key: kind.rawValue, title: "Wait.", servers: [], isWarning: true, time: .epoch)
+        #expect(ToldProblem(told.fields) == told)
+        #expect((told.fields.last?.entries?["title"] != nil) == (kind == .backupOld))
+    }
+
+    @Test("with the address of a dead server, and the way on if it is gone for good") func letter() throws {
+        func text(killing kill: (inout ClusterStatus) -> Void) throws -> String {
+            var status = ClusterStatus.sample()
+            status["c"].member.peerAddress = "192.0.2.3:7440"
+            kill(&status)
+            let problem = try #require(status.siteProblems.first)
+            #expect(!"\(problem.title) \(problem.consequence) \(problem.remedy)".contains("192.0.2.3"))
+            #expect(problem.command?.contains("replace") == false)
+            let mailbox = Mailbox(of: "alice", address: "alice@example.org", language: "en")
+            let letter = ProblemNews.problem(problem, former: nil).letter(to: mailbox)
+            return letter.paragraphs.map { "\($0)" }.joined()
+        }
+        let (one, two) = (try text { $0.kill("c") }, try text { $0.kill("b", "c") })
+        #expect([one, two].allSatisfy { $0.contains("Server c has the address 192.0.2.3:7440.") })
+        #expect(one.contains("sudo starling cluster replace c") && two.contains("starling operator recover"))
     }
 
     @Test("again at once if a warning comes true") func worse() {

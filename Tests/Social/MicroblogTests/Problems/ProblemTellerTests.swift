@@ -19,12 +19,15 @@ struct ProblemTellerTests {
     /// A site with mail. Alice is its admin, and Bob a member; both have an address.
     private final class Site: Sendable {
         let subjects = Mutex<[String]>([])
+        let isBusy = Mutex(false)
         let directory = NSTemporaryDirectory() + "problems-\(UUID())"
 
         func configure(_ settings: inout Microblog.Settings) {
             settings.directory = directory
             settings.mail.interval = .milliseconds(20)
+            settings.mail.probeSeconds = [0]
             settings.mail.send = { [self] connection, message, _ in
+                if isBusy.withLock({ $0 }) { return SMTPFailure(.other, "451 later") }
                 let address = message.text.firstMatch(of: #/To: <(\S+)>/#)?.1 ?? ""
                 let subject =
                     message.text.firstMatch(of: #/Subject: ([^\r\n]+)/#.matchingSemantics(.unicodeScalar))?.1 ?? ""
@@ -171,6 +174,73 @@ struct ProblemTellerTests {
                 $0.leader = "c"
             }
             #expect(try await site.mails(test).dropFirst(2) == [Site.mail("Solved: The data of server c is damaged")])
+        }
+    }
+
+    @Test("of a pause of mail never by mail, and not at all if it ends first", arguments: [true, false])
+    func pause(endsFirst: Bool) async throws {
+        try await Site.use { (site, test) async throws in
+            let blog = test.microblog
+            var a = Server(blog)
+            site.isBusy.withLock { $0 = true }
+            await blog.database.mail(to: "alice", subject: Phrase("Test mail"))
+            try await eventually("mail is paused") { try await blog.mail.pause() != nil }
+            await a.watch(minutes: endsFirst ? 4 : 6)
+            site.isBusy.withLock { $0 = false }
+            try await eventually("the pause is over") { try await blog.mail.pause() == nil }
+            await a.watch(minutes: 6)
+            #expect(try await site.mails(test) == [Site.mail("Test mail")])
+            let expected = endsFirst ? [] : ["Problem: Mail is paused", "Solved: Mail is paused"]
+            #expect(try await notices(of: "alice", test) == expected)
+        }
+    }
+
+    @Test("and the heartbeat stops only for more than a warning") func heartbeat() async throws {
+        try await Site.use { (_, test) async throws in
+            var a = Server(test.microblog)
+            await a.watch(minutes: 6) { $0.memoryShare = 0.85 }
+            #expect(try await notices(of: "alice", test) == ["Problem: The memory is nearly full"])
+            #expect(!a.teller.stopsHeartbeat)
+            await a.watch(seconds: 10) { $0.conditions = [.memoryFull] }
+            #expect(a.teller.stopsHeartbeat)
+        }
+    }
+
+    @Test("only if an active admin has a mail or a push that would arrive") func contact() async throws {
+        try await Site.use { (_, test) async throws in
+            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
+            func isUnreachable() async -> Bool? { await blog.problems.facts()?.lacksAdminContact }
+            #expect(await isUnreachable() == false)
+            try await blog.database.takeAll(Mailbox.template(of: "alice"), BlogSpaces.credentials)
+            #expect(await isUnreachable() == true, "only a member has an address")
+            _ = try await blog.accounts.setRole(.admin, of: "bob", by: alice)
+            #expect(await isUnreachable() == false)
+            _ = try await blog.accounts.setStanding(.suspended, of: "bob", by: alice)
+            #expect(await isUnreachable() == true)
+            _ = try await blog.accounts.setStanding(.active, of: "bob", by: alice)
+            #expect(await isUnreachable() == false)
+            try await blog.mail.turnOff(by: .user(alice))
+            #expect(await isUnreachable() == true)
+            for (alert, policy, isPushed) in [
+                ("mention", .all, true), ("follow", .all, false), ("mention", .none, false),
+            ]
+                as [(String, PushSubscription.Policy, Bool)]
+            {
+                let subscription = PushSubscription(
+                    session: alice.session.digest, endpoint: "https://push.example/alice", key: [4], secret: [5],
+                    isStandard: true, alerts: [alert], policy: policy, token: [6], origin: "https://blog.example")
+                try await blog.notifications.push(subscription, of: alice)
+                #expect(await isUnreachable() == !isPushed, "\(alert) \(policy)")
+            }
+        }
+    }
+
+    @Test("by a heartbeat for as long as its server has one") func heartbeatRecord() async throws {
+        try await Site.use { (_, test) async throws in
+            let problems = test.microblog.problems
+            for name in ["a", "b", "b"] { await problems.note(hasHeartbeat: true, of: name) }
+            await problems.note(hasHeartbeat: false, of: "a")
+            #expect(await problems.facts()?.heartbeats == ["b"])
         }
     }
 
