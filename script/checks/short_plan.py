@@ -1,13 +1,16 @@
 """The jobs of a plain script/test. They need only what `script/bootstrap short` installs. docs/checks.md says why they were chosen."""
 
 import os
+import subprocess
 
 import builds
 import swift_tests
 from builds import BUILT, PROGRAM
 from job import Job, Kind
 
-LAST_RELEASE = "d852b4b5"
+# Oldest first. The command fails if a release of the manual has no recordings.
+RELEASES = subprocess.check_output(["Tests/Compatibility/run", "--list-releases"], text=True).split()
+LAST_RELEASE = RELEASES[-1]
 # script/verify goes on with the seeds after these.
 SEEDS = 100
 STARLING = ("build/starling",)

@@ -2,7 +2,6 @@
 
 import os
 from dataclasses import replace
-from pathlib import Path
 
 import builds
 import full_plan
@@ -73,9 +72,10 @@ def server_jobs() -> list[Job]:
     jobs.append(Job("community/upgrade", command, needs=RELEASE, requires=(released_program(former),)))
     jobs.append(Job("club/cancellation", f"Tests/Club/run {PROGRAM} --part cancellation", needs=RELEASE, is_timed=True))
     jobs.append(Job("killed-workers", f"Tests/Compatibility/run {PROGRAM} --killed-workers", Kind.LOAD, RELEASE, has_tests=True))
-    for commit in sorted(file.parent.name for file in Path("Tests/Compatibility").glob("*/help.json")):
-        # The recorded logs are those of seed 1.
-        for name, check in (("upgrade", "run"), ("same-state", "compare --start 2")):
+    for commit in short_plan.RELEASES:
+        # The recorded logs are those of seed 1. Only the last release must share a cluster with this program.
+        compare = "compare --start 2" + ("" if commit == short_plan.LAST_RELEASE else " --cluster old")
+        for name, check in (("upgrade", "run"), ("same-state", compare)):
             command = f'old=$({UNPACK} {commit}) && Tests/Compatibility/{check} {PROGRAM} --old-program "$old"'
             jobs.append(Job(f"{name}/{commit}", command, needs=RELEASE, requires=(released_program(commit),), has_tests=True))
     return jobs
