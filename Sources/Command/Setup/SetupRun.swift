@@ -65,7 +65,10 @@ struct SetupRun {
             Terminal.line("Until then, browsers refuse the site and its links.")
         }
         // Say this even without a certificate: the authority may ask the other machines, which must run for that.
-        try await sayWhatIsNext(machines, flags, connection, status)
+        let isEmpty = try await awaitsFirstAccount(connection)
+        if isEmpty { try await sayHowToBegin() }
+        try sayHowToAddMachines(machines, flags, connection, status)
+        if isEmpty || status.siteProblems.contains(where: { $0.kind == .adminUnreachable }) { sayHowToBeTold() }
         if case .failed(let error)? = outcome { throw error }
     }
 
@@ -191,14 +194,23 @@ struct SetupRun {
         )
     }
 
-    private func sayWhatIsNext(
-        _ machines: Int, _ flags: String, _ connection: ConnectionOptions, _ status: ClusterStatus
-    ) async throws {
-        if hasOperatorFile,
-            try await OperatorStore.use(connection, duringUpgrade: true, { try await $0.accounts.confirmNoAccounts() })
-        {
-            try await sayHowToBegin()
+    /// Only the first machine can tell.
+    private func awaitsFirstAccount(_ connection: ConnectionOptions) async throws -> Bool {
+        guard hasOperatorFile else { return false }
+        return try await OperatorStore.use(connection, duringUpgrade: true) {
+            try await $0.accounts.confirmNoAccounts()
         }
+    }
+
+    private func sayHowToBeTold() {
+        Terminal.line()
+        Terminal.line("Without mail, nobody is told when a machine or a backup fails. As the admin, turn it on here:")
+        Terminal.line("  \(plan.page)admin/mail")
+    }
+
+    private func sayHowToAddMachines(
+        _ machines: Int, _ flags: String, _ connection: ConnectionOptions, _ status: ClusterStatus
+    ) throws {
         let names = status.unusedNames(machines - status.members.count)
         guard !names.isEmpty else { return sayHowToGrow(status) }
         let keys = try ClusterAddress(try connection.settings(), as: .operator).keys
@@ -241,7 +253,7 @@ struct SetupRun {
         if let secret, (try? await backups.place.hasBackups()) == true {
             Terminal.line("There are backups in \(backups.place.name). To restore the site:")
             Terminal.line("  \(plan.page)setup/restore?secret=\(secret)")
-            Terminal.line("Or make the first account of a new site, whose backups will replace them:")
+            Terminal.line("Or make the first account of a new site, which leaves those backups alone:")
         } else if try Settings(flags: [.needsAdmin: settings[.needsAdmin] ?? "no"], config: nil).flag(.needsAdmin) {
             Terminal.line("Make the first account. Until it exists, the site is closed:")
         } else {
