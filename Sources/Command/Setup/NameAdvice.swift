@@ -37,26 +37,69 @@ struct NameAdvice {
     /// The steps that remain after `setup`. A missing record is no fault here: the operator learns of it only now.
     /// - Parameter faults: see `FailoverFaults`.
     func steps(faults: [String]) -> [String] {
-        let missing = check.map { NameRecords($0).missing } ?? []
-        let others = faults + problems(naming: missing.isEmpty)
-        guard !missing.isEmpty || !others.isEmpty else {
+        let others = faults + problems(withRecords: changes.isEmpty)
+        guard !changes.isEmpty || !others.isEmpty else {
             if plan.failover != nil { return [Self.works] }
             guard let check, !check.isForwarded else { return instructions() }
             return ["Checked: the DNS has an address record for every machine. Each further machine needs one, too."]
                 + NameRecords(check).wanted.map { "  \($0)" }
         }
-        return instructions(for: missing.isEmpty ? nil : missing)
-            + (others.isEmpty ? [] : [missing.isEmpty ? "Still to do:" : "Also:"])
+        let missing = check.map { NameRecords($0).missing } ?? []
+        return (replacement ?? instructions(for: missing.isEmpty ? nil : missing))
+            + (others.isEmpty ? [] : [changes.isEmpty ? "Still to do:" : "Also:"])
             + others.map { "  - \($0)" }
             + ["To check: sudo starling \(plan.failover == nil ? "cluster status" : "failover check")"]
+    }
+
+    /// The records for `setup --dry-run`.
+    var preview: [String] { (replacement ?? instructions()) + formerMachines.map { "Also, \($0)." } }
+
+    private var formerMachines: [String] {
+        (check?.formerNameServers ?? []).map {
+            "a former machine still answers for the name at \($0): turn it off, or it keeps some visitors"
+        }
+    }
+
+    private var changes: [String] { check.map { NameRecords($0).changes } ?? [] }
+
+    /// The instructions for a name with records that must go. Nil if it has none.
+    private var replacement: [String]? {
+        guard let check, changes.contains(where: { $0.hasPrefix("-") }) else { return nil }
+        var lines: [String] = []
+        if check.isHidden {
+            lines.append(
+                "\(check.name) still has the NS records of a DNS failover. They hide its address records, so they must go."
+            )
+        } else if check.route == .nameServers, check.delegation?.isOwn == true, !check.isDelegated {
+            lines.append("\(check.name) is still delegated to the site's former machines.")
+        }
+        let adds = changes.contains { $0.hasPrefix("+") }
+        lines.append(
+            "In the DNS, \(adds ? "add the records with +, and remove those with -" : "remove the records with -"):")
+        lines += changes.map { "  \($0)" }
+        if check.isHidden || check.route == .nameServers, NameRecords(check).needsGlue {
+            lines.append(
+                "If \(check.name) is a whole domain, its registrar has the NS and glue records"
+                    + (check.isHidden ? ": enter your DNS provider's name servers there instead." : "."))
+        }
+        guard !check.isForwarded else { return lines + instructions() }
+        return lines + (plan.failover == .dns ? hidingWarning(check) : natHint(check)) + [firewall]
+    }
+
+    private var ports: String { plan.isEncrypted ? "ports 80 and 443" : "port \(plan.httpAddress.port)" }
+
+    private var firewall: String {
+        switch plan.failover {
+        case nil: "Open \(ports) to everybody."
+        case .dns?: "Open ports 80, 443 and 53 (UDP and TCP) to everybody."
+        case .floating?: "Let VRRP (IP protocol 112, multicast) pass between the machines."
+        }
     }
 
     /// - Parameter records: those to enter; nil for all.
     func instructions(for records: [String]? = nil) -> [String] {
         let records = (records ?? check.map { NameRecords($0).wanted } ?? []).map { "  \($0)" }
-        let ports = plan.isEncrypted ? "ports 80 and 443" : "port \(plan.httpAddress.port)"
         if let address = plan.failover?.floatingAddress {
-            let firewall = "Let VRRP (IP protocol 112, multicast) pass between the machines."
             guard !records.isEmpty else { return ["Lead visitors to \(ports) of \(address).", firewall] }
             return ["Enter this record in the DNS, instead of all other addresses of the name:"] + records + [firewall]
         }
@@ -70,33 +113,41 @@ struct NameAdvice {
             return [
                 "The name needs an address record for every machine, so that the site stays reachable if one fails. Enter at your DNS provider:"
             ]
-                + records + natHint(check) + ["Open \(ports) to everybody."]
+                + records + natHint(check) + [firewall]
         }
-        let needsGlue = NameRecords(check).needsGlue
         let place =
-            needsGlue
+            NameRecords(check).needsGlue
             ? "NS and glue records in the zone above \(check.name), or at its registrar"
             : "records at your DNS provider"
-        let warning = [
-            "They hide the other records of \(check.name) and of names below it, such as those for mail.",
-            "First copy any that you need to \(FailoverFolder(plan.paths).zone(check.name)), on each machine.",
+        return ["Enter these \(place):"] + records + hidingWarning(check) + [firewall]
+    }
+
+    private func hidingWarning(_ check: NameCheck) -> [String] {
+        guard !check.isDelegated else { return [] }
+        let zone = FailoverFolder(plan.paths).zone(check.name)
+        guard check.delegation?.isOwn != true else {
+            return ["If you had added records of your own to \(zone), add them again."]
+        }
+        guard NameRecords(check).needsGlue || !check.leadsNowhere else { return [] }
+        return [
+            "The NS records hide the other records of \(check.name) and of names below it, such as those for mail.",
+            "First copy any that you need to \(zone), on each machine.",
         ]
-        return ["Enter these \(place):"] + records
-            + (!check.isDelegated && (needsGlue || !check.leadsNowhere) ? warning : [])
-            + ["Open ports 80, 443 and 53 (UDP and TCP) to everybody."]
     }
 
     private func natHint(_ check: NameCheck) -> [String] {
-        guard check.machines.contains(where: { check.publicAddresses(of: $0).contains(where: \.isPrivate) }) else {
+        guard plan.failover == nil,
+            check.machines.contains(where: { check.publicAddresses(of: $0).contains(where: \.isPrivate) })
+        else {
             return []
         }
         return ["Only your own network reaches a private address. For visitors from outside, enter the public one."]
     }
 
-    var problems: [String] { problems(naming: true) }
+    var problems: [String] { problems(withRecords: true) }
 
-    /// - Parameter namesRecords: whether to say that the records are wrong, besides which of them to remove.
-    private func problems(naming namesRecords: Bool) -> [String] {
+    /// - Parameter withRecords: whether to say that the records are wrong, and which of them to remove.
+    private func problems(withRecords: Bool) -> [String] {
         guard let check else { return [] }
         var found: [String] = []
         if check.route == .nameServers, !check.knowsDelegation {
@@ -109,15 +160,15 @@ struct NameAdvice {
                 "server \($0.name) does not answer, so it cannot be checked"
             }
         }
+        found += formerMachines
         for problem in NameProblems(check).all {
             guard problem.kind == .dnsRecords else {
                 found.append("\(problem.title). \(problem.remedy)")
                 continue
             }
-            if namesRecords { found.append("\(problem.title)") }
-            found += NameRecords(check).changes.filter { $0.hasPrefix("-") }.map {
-                "remove this record:\($0.dropFirst())"
-            }
+            guard withRecords else { continue }
+            found.append("\(problem.title)")
+            found += changes.filter { $0.hasPrefix("-") }.map { "remove this record:\($0.dropFirst())" }
         }
         return found
     }

@@ -101,7 +101,11 @@ struct SetupCheck {
         // `setup` ends with the records to enter.
         guard !found.isEmpty else { return }
         let known = Machine.addresses() + Machine.lookUp(plan.address) + otherHosts.compactMap { IPAddress($0) }
-        guard found.contains(where: { known.contains($0) || $0.isLoopback }) else {
+        // A former machine with DNS failover may still answer. `setup` then ends with the records to remove.
+        guard
+            found.contains(where: { known.contains($0) || $0.isLoopback })
+                || ParentZone(of: name)?.probeDelegation().isOwn == true
+        else {
             throw CLIError(
                 .failed,
                 "\(name) resolves to \(found[0]), and neither to this machine (\(Machine.addresses().map(\.description).joined(separator: ", "))) nor to another server of its cluster: "

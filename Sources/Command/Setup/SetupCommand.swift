@@ -212,7 +212,7 @@ struct SetupCommand: AsyncParsableCommand {
         failover.show()
         for note in draft.backups.notes { Terminal.line(note) }
         if dryRun {
-            return await NameAdvice(plan, hosts: failover.hosts, nil).instructions().forEach { Terminal.line($0) }
+            return await NameAdvice(plan, hosts: failover.hosts, nil).preview.forEach { Terminal.line($0) }
         }
         try questions.confirm()
         let certificate = plan.pages == .acme ? NewCertificate(plan: plan) : nil

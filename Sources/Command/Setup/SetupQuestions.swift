@@ -15,7 +15,15 @@ struct SetupQuestions {
     func complete(_ draft: SetupDraft, _ command: SetupCommand) throws(CLIError) -> (SetupPlan, machines: Int) {
         var plan = draft.plan
         var machines = command.machines ?? 1
-        guard isAsking else { return (plan, machines) }
+        guard isAsking else {
+            // Without DNS failover, a site that had it would come back only after its NS records were removed.
+            if !command.choosesFailover, joining == nil, draft.former.isEmpty,
+                FailoverSetup(plan, former: nil, nil).suitabilityOfNameServer == .usedBefore
+            {
+                plan.failover = .dns
+            }
+            return (plan, machines)
+        }
         guard isatty(STDIN_FILENO) == 1 else {
             if joining != nil { return (plan, machines) }
             throw CLIError(
@@ -66,7 +74,8 @@ struct SetupQuestions {
     }
 
     private func askForFailover(_ plan: SetupPlan, isNew: Bool) throws(CLIError) -> Failover? {
-        let doubt = plan.failover == nil ? FailoverSetup(plan, former: nil, nil).doubtAboutNameServer : nil
+        let suitability =
+            plan.failover == nil ? FailoverSetup(plan, former: nil, nil).suitabilityOfNameServer : .suitable
         Terminal.say(
             """
             Once the site has several machines, how should visitors reach it when one fails?
@@ -74,8 +83,13 @@ struct SetupQuestions {
               2  a floating address, for machines in one network of your own
               3  an address record for each machine, or a load balancer
             """)
-        if let doubt { Terminal.say("1 is not suggested, because \(doubt).") }
-        let suggestion = isNew && doubt == nil ? "1" : "3"
+        switch suitability {
+        case .suitable: break
+        case .usedBefore:
+            Terminal.say("1 is suggested, because the name's NS records show that the site had it before.")
+        case .doubtful(let reason): Terminal.say("1 is not suggested, because \(reason).")
+        }
+        let suggestion = suitability == .usedBefore || isNew && suitability == .suitable ? "1" : "3"
         switch try askOneOfThree(plan.failover.map { $0 == .dns ? "1" : "2" } ?? suggestion) {
         case "1": return .dns
         case "2":

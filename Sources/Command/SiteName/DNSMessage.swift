@@ -3,7 +3,7 @@ import WebBasics
 /// Writes DNS queries, and reads the few kinds of records that the check of the site's name needs (RFC 1035, section 4).
 struct DNSMessage: Equatable {
     enum RecordType: UInt16 {
-        case address = 1, nameServer = 2, authority = 6, mail = 15, address6 = 28
+        case address = 1, nameServer = 2, alias = 5, authority = 6, mail = 15, address6 = 28
     }
 
     struct Record: Equatable {
@@ -13,6 +13,8 @@ struct DNSMessage: Equatable {
         /// The target of an NS record.
         var host: String?
         var address: IPAddress?
+        /// The serial number and the four timers of an SOA record.
+        var numbers: [Int] = []
     }
 
     private static let headerBytes = 12
@@ -55,6 +57,11 @@ struct DNSMessage: Equatable {
             var record = Record(name: name, type: type)
             if type == .nameServer { record.host = Self.name(in: bytes, at: data.lowerBound)?.text }
             if type == .address || type == .address6 { record.address = IPAddress(bytes: Array(bytes[data])) }
+            if type == .authority, data.count >= 20 {
+                record.numbers = stride(from: offset - 20, to: offset, by: 4).map {
+                    number(at: $0) << 16 | number(at: $0 + 2)
+                }
+            }
             records.append(record)
         }
     }

@@ -40,6 +40,12 @@ struct DNSServer: Sendable {
         return version4.addresses(of: name) + (ask(.address6, of: name)?.addresses(of: name) ?? [])
     }
 
+    /// Tries whether this server answers for the name, and whether it does so as a machine with DNS failover.
+    func probe(for name: String) -> NameReport.Probe {
+        let numbers = ask(.authority, of: name)?.records(.authority, of: name).first?.numbers
+        return .init(address, port: port, numbers.map { $0 == NameServers.zoneNumbers ? .site : .other } ?? .closed)
+    }
+
     private func exchange(_ query: [UInt8], overTCP: Bool) -> [UInt8]? {
         Machine.withSocket(overTCP ? SOCK_STREAM : SOCK_DGRAM, address, port: port) { socket, place, length in
             var timeout = Self.timeout

@@ -67,31 +67,59 @@ struct NameSurvey: Sendable {
     /// - Parameters:
     ///   - host: the host at which the other servers reach this one.
     ///   - delegates: a recent result, which saves the questions to the parent zone.
-    func lookUp(from host: String, delegates: [NameReport.Delegate]? = nil) -> NameReport {
+    ///   - asksParent: whether to ask the parent zone even if the name leads to this machine.
+    func lookUp(from host: String, delegates: [NameReport.Delegate]? = nil, asksParent: Bool = false) -> NameReport {
         var report = NameReport(name: address.name, route: route, port: UInt16(clamping: address.port))
         report.floatingAddress = floatingAddress
         let answer = Machine.resolve(address.name)
         var found = answer?.contains(where: Self.isOwnName) == true ? nil : answer
-        let asksDelegates = route == .nameServers && delegates == nil
-        let parent = asksDelegates || found?.isEmpty != false ? ParentZone(of: address.name) : nil
-        // Resolvers remember for up to an hour that a name did not exist.
-        if found?.isEmpty != false, let fresh = parent?.addresses, !fresh.isEmpty { found = fresh }
+        let own = ownAddresses(at: host, named: found ?? []) + [floatingAddress].compactMap { $0 }
+        let leadsHere = found?.contains(where: own.contains) == true
+        // Resolvers remember for an hour or more that a name did not exist, or which name servers it had.
+        let mayBeOutdated = found?.isEmpty != false || route == .nameServers && !leadsHere
+        let asksDelegates = delegates == nil && (asksParent || route == .nameServers || !leadsHere)
+        let parent = asksDelegates || mayBeOutdated ? ParentZone(of: address.name) : nil
+        if mayBeOutdated, let fresh = parent?.addresses, !fresh.isEmpty { found = fresh }
         // Behind a proxy, this machine need not know the name.
         if route == .forwarded, found == [], parent == nil { found = nil }
         report.resolved = found.map {
             Array(Set($0).sorted { $0.description < $1.description }.prefix(Self.mostAddresses))
         }
         report.ownAddresses = ownAddresses(at: host, named: found ?? [])
-        if route == .nameServers {
-            report.delegates = (delegates ?? parent?.delegates).map { Array($0.prefix(Self.mostDelegates)) }
+        // If /etc/hosts hides an alias, nothing is known of it. With a delegation, it would count as a name without an answer.
+        if route == .nameServers || answer == nil || found != nil || parent?.isAlias != true {
+            report.delegates = (parent?.delegates ?? delegates).map { Array($0.prefix(Self.mostDelegates)) }
         }
         return report
     }
 
-    /// Tries the running machines, and all other addresses of the name.
-    func probe(_ machines: [NameCheck.Machine], after report: NameReport, by probe: PortProbe) async -> [NameReport
-        .Probe]
-    {
+    /// Tries the running machines, all other addresses of the name, and the name servers that may be former machines.
+    /// - Parameter probe: nil if the cluster does not run yet. Then only the name servers are tried.
+    func probe(
+        _ machines: [NameCheck.Machine], after report: NameReport, by probe: PortProbe?
+    ) async -> [NameReport.Probe] {
+        async let nameServers = probeNameServers(of: report, besides: route == .nameServers ? machines : [])
+        guard let probe else { return await nameServers }
+        let ports = await probePorts(of: machines, after: report, by: probe)
+        return ports + (await nameServers)
+    }
+
+    private func probeNameServers(
+        of report: NameReport, besides machines: [NameCheck.Machine]
+    ) async -> [NameReport.Probe] {
+        let (name, known) = (report.name, machines.flatMap(\.addresses))
+        let candidates = Delegation(of: name, to: report.delegates ?? []).candidates.filter { !known.contains($0) }
+        return await withTaskGroup(of: NameReport.Probe.self) { group in
+            for address in candidates {
+                group.addTask { await blocking { DNSServer(address: address).probe(for: name) } }
+            }
+            return await group.reduce(into: []) { $0.append($1) }.sorted { "\($0.address)" < "\($1.address)" }
+        }
+    }
+
+    private func probePorts(
+        of machines: [NameCheck.Machine], after report: NameReport, by probe: PortProbe
+    ) async -> [NameReport.Probe] {
         guard route != .forwarded, let check = NameCheck(machines, reports: [server: report], seenBy: server) else {
             return []
         }
@@ -131,10 +159,10 @@ struct NameSurvey: Sendable {
     /// Checks the name once, for a command. Unlike a server, it knows only the addresses that the other members announce.
     /// - Parameters:
     ///   - hosts: the host of each member, by its name.
-    ///   - status: nil if the cluster does not run yet. Then no port is tried.
+    ///   - status: nil if the cluster does not run yet. Then the machines' ports are not tried.
     func check(hosts: [String: String], _ status: ClusterStatus?) async -> NameCheck? {
         var (report, machines) = await blocking {
-            let report = lookUp(from: hosts[server] ?? "")
+            let report = lookUp(from: hosts[server] ?? "", asksParent: true)
             let machines = hosts.sorted { $0.key < $1.key }.map { name, host in
                 NameCheck.Machine(
                     name, at: name == server ? report.ownAddresses : Self.addresses(of: host),
@@ -142,11 +170,9 @@ struct NameSurvey: Sendable {
             }
             return (report, machines)
         }
-        if let status {
-            report.serving = machines.filter(\.isUp).map(\.name)
-            report.probes = await probe(
-                machines, after: report, by: PortProbe(name: address.name, cluster: "\(status.id)"))
-        }
+        if status != nil { report.serving = machines.filter(\.isUp).map(\.name) }
+        report.probes = await probe(
+            machines, after: report, by: status.map { PortProbe(name: address.name, cluster: "\($0.id)") })
         return NameCheck(machines, reports: [server: report], seenBy: server)
     }
 }

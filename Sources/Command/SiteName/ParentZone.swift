@@ -6,18 +6,25 @@ struct ParentZone {
     private static let mostServers = 3
 
     let name: String
-    private let zone: String
+    /// The name servers to which the zone delegates the name, sorted. Empty if the name is an ordinary one of the zone.
+    let delegates: [NameReport.Delegate]
+    /// Whether the name has a CNAME record. The zone then need not know its addresses.
+    let isAlias: Bool
     private let server: DNSServer
-    /// The server's response to the question for the name's NS records.
-    private let delegation: DNSMessage
 
     /// Blocks its thread. Nil if no name server of the zone answers.
     init?(of name: String) {
         guard let (zone, hosts) = Self.zone(above: name) else { return nil }
         let servers = hosts.prefix(Self.mostServers).lazy.flatMap(Machine.lookUp).map { DNSServer(address: $0) }
         for server in servers {
-            guard let delegation = server.ask(.nameServer, of: name) else { continue }
-            (self.name, self.zone, self.server, self.delegation) = (name, zone, server, delegation)
+            guard let response = server.ask(.nameServer, of: name) else { continue }
+            (self.name, self.server) = (name, server)
+            isAlias = !response.records(.alias, of: name).isEmpty
+            delegates = response.records(.nameServer, of: name).compactMap(\.host).sorted().map { host in
+                var addresses = response.addresses(of: host)
+                if addresses.isEmpty, host.hasSuffix("." + zone) { addresses = server.addresses(of: host) ?? [] }
+                return NameReport.Delegate(host, at: addresses.isEmpty ? Machine.lookUp(host) : addresses)
+            }
             return
         }
         return nil
@@ -35,18 +42,15 @@ struct ParentZone {
         return nil
     }
 
-    /// The name servers to which the zone delegates the name, sorted. Empty if the name is an ordinary one of the zone.
-    var delegates: [NameReport.Delegate] {
-        delegation.records(.nameServer, of: name).compactMap(\.host).sorted().map { host in
-            var addresses = delegation.addresses(of: host)
-            if addresses.isEmpty, host.hasSuffix("." + zone) { addresses = server.addresses(of: host) ?? [] }
-            return NameReport.Delegate(host, at: addresses.isEmpty ? Machine.lookUp(host) : addresses)
-        }
+    /// Asks the name servers that may be the site's own. Blocks its thread.
+    func probeDelegation() -> Delegation {
+        var delegation = Delegation(of: name, to: delegates)
+        delegation.probes = delegation.candidates.map { DNSServer(address: $0).probe(for: name) }
+        return delegation
     }
 
     /// The name's addresses, as a resolver without a cache finds them.
     var addresses: [IPAddress] {
-        let delegates = delegates
         guard !delegates.isEmpty else { return server.addresses(of: name) ?? [] }
         for address in delegates.flatMap(\.addresses).prefix(Self.mostServers) {
             if let addresses = DNSServer(address: address).addresses(of: name) { return addresses }

@@ -21,6 +21,18 @@ import WebBasics
         #expect(DNSMessage.query(.nameServer, of: "X.example", id: 7, isRecursive: false)?[12...] == referral[12..<27])
     }
 
+    @Test("An SOA record shows that a machine with DNS failover has answered")
+    func authority() throws {
+        let parts: [[UInt8]] = [
+            [0, 7, 0x84, 0, 0, 1, 0, 1, 0, 0, 0, 0], Array("\u{1}x\u{7}example\0".utf8), [0, 6, 0, 1],
+            [0xc0, 12, 0, 6, 0, 1, 0, 0, 0, 60, 0, 24, 0xc0, 12, 0xc0, 12],
+            // The numbers that all releases have served.
+            [0, 0, 0, 1, 0, 0, 0x1c, 0x20, 0, 0, 7, 8, 0, 0x12, 0x75, 0, 0, 0, 0, 60],
+        ]
+        let message = try #require(DNSMessage(response: Array(parts.joined())))
+        #expect(message.records(.authority, of: "x.example").map(\.numbers) == [NameServers.zoneNumbers])
+    }
+
     @Test("A cut or changed response is refused or read, and pointers in a circle end")
     func damaged() {
         #expect(referral.indices.allSatisfy { DNSMessage(response: Array(referral[..<$0])) == nil })

@@ -168,7 +168,10 @@ import ZeroMQ
         func doubt(_ change: (inout SetupPlan) -> Void) -> String {
             var plan = plan
             change(&plan)
-            return FailoverSetup(plan, former: nil, nil).doubtAboutNameServer ?? ""
+            guard case .doubtful(let reason) = FailoverSetup(plan, former: nil, nil).suitabilityOfNameServer else {
+                return ""
+            }
+            return reason
         }
         #expect(doubt { $0.publicAddress = nil }.contains("needs a domain name"))
         #expect(doubt { $0.pages = .proxy("127.0.0.1") }.contains("bypass your proxy"))

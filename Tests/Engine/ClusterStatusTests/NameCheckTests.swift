@@ -70,6 +70,19 @@ struct NameCheckTests {
         #expect(found.titles.isEmpty && found.spare == 0 && found.check.orderProspect == .good)
     }
 
+    @Test(
+        "Nothing is ordered for a name without an answer, if its parent zone answers",
+        arguments: NameReport.Route.allCases)
+    func unanswered(_ route: NameReport.Route) throws {
+        let dead = NameReport.Delegate("ns1.provider.example", at: [try ip("203.0.113.53")])
+        for delegates in [[dead], []] {
+            let found = try verdict(route) { status in
+                status.changeName { ($0.resolved, $0.delegates) = (nil, delegates) }
+            }
+            #expect(found.check.orderProspect == .hopeless)
+        }
+    }
+
     @Test("One server's hosts file does not hide the others' answers") func union() throws {
         let found = try verdict { status in status.changeName(at: ["a"]) { $0.resolved = $0.ownAddresses } }
         #expect(found.titles.isEmpty)
@@ -220,6 +233,23 @@ struct NameCheckTests {
             ])
     }
 
+    @Test("Wrong records are a mere warning only while visitors find the site") func warnings() {
+        func isWarning(_ route: NameReport.Route, _ change: (inout ClusterStatus) -> Void) -> [Bool] {
+            var status = ClusterStatus.sample(voters: 3)
+            status.giveName(route)
+            change(&status)
+            return status.siteProblems.map(\.isWarning)
+        }
+        #expect(isWarning(.addressRecords) { $0.pointName(to: "192.0.2.1") } == [true])
+        #expect(isWarning(.addressRecords) { $0.pointName(to: "192.0.2.1", "192.0.2.9") } == [false])
+        #expect(isWarning(.nameServers) { status in status.changeName { $0.delegates = [] } } == [true])
+        #expect(
+            isWarning(.nameServers) { status in
+                status.changeName { $0.delegates = [] }
+                status.pointName(to: "192.0.2.9")
+            } == [false])
+    }
+
     @Test("A name with a floating address has no other") func floating() throws {
         let address = try ip("192.0.2.10")
         let found = try verdict(.floatingAddress) { status in
@@ -243,5 +273,104 @@ struct NameCheckTests {
             status.pointName(to: "192.0.2.10")
         }
         #expect(alone.spare == 0, "only one machine can take the address")
+    }
+
+    // MARK: - A site that has lost all machines
+
+    /// The new machine is 192.0.2.1, and the name is still delegated to a at 198.51.100.1, and to b at 198.51.100.2.
+    /// - Parameter result: how b's name server answers. Nothing answers at a's address.
+    private func restored(
+        _ route: NameReport.Route, b result: NameReport.Probe.Result,
+        _ change: (inout ClusterStatus) throws -> Void = { _ in }
+    ) throws -> Verdict {
+        let (a, b) = (try ip("198.51.100.1"), try ip("198.51.100.2"))
+        return try verdict(route, voters: 1) { status in
+            status.changeName {
+                $0.delegates = [.init("social-a.club.example", at: [a]), .init("social-b.club.example", at: [b])]
+                $0.resolved = result == .closed ? nil : [b]
+            }
+            status.probe("198.51.100.1", 53, .closed)
+            status.probe("198.51.100.2", 53, result)
+            try change(&status)
+        }
+    }
+
+    private static let removalsOfB = [
+        "- social.club.example. NS social-b.club.example.", "- social-b.club.example. A 198.51.100.2",
+    ]
+
+    @Test(
+        "With DNS failover, the first name server moves, and the others go",
+        arguments: [NameReport.Probe.Result.closed, .site])
+    func formerMachines(_ result: NameReport.Probe.Result) throws {
+        let found = try restored(.nameServers, b: result)
+        #expect(found.titles == ["social.club.example still leads to former machines"])
+        #expect(
+            found.records == ["- social-a.club.example. A 198.51.100.1"] + Self.removalsOfB + [
+                "+ social-a.club.example. A 192.0.2.1"
+            ])
+        #expect(found.check.orderProspect == .hopeless)
+        #expect(found.check.formerNameServers.map(\.description) == (result == .site ? ["198.51.100.2"] : []))
+    }
+
+    @Test("A former name server that still answers could lead the authority astray, and a dead one cannot")
+    func halfChanged() throws {
+        let own = try ip("192.0.2.1")
+        let found = try [NameReport.Probe.Result.site, .closed].map { result in
+            try restored(.nameServers, b: result) { status in
+                status.changeName { $0.delegates?[0].addresses = [own] }
+                status.pointName(to: "192.0.2.1")
+            }
+        }
+        #expect(found.map(\.check.orderProspect) == [.partial, .good])
+        #expect(found.allSatisfy { $0.records == Self.removalsOfB })
+    }
+
+    @Test(
+        "With another failover, the old NS records must go",
+        arguments: [NameReport.Route.addressRecords, .floatingAddress, .forwarded],
+        [NameReport.Probe.Result.closed, .site])
+    func hidden(_ route: NameReport.Route, _ result: NameReport.Probe.Result) throws {
+        let floating = route == .floatingAddress ? try ip("192.0.2.10") : nil
+        let found = try restored(route, b: result) { status in status.changeName { $0.floatingAddress = floating } }
+        let removals = ["- social.club.example. NS social-a.club.example.", "- social-a.club.example. A 198.51.100.1"]
+        let additions = route == .forwarded ? [] : ["+ social.club.example. A \(floating?.description ?? "192.0.2.1")"]
+        #expect(found.titles == ["social.club.example still leads to former machines"])
+        #expect(found.records == removals + Self.removalsOfB + additions)
+        #expect(found.remedies.contains("hide the name’s address records") && found.check.orderProspect == .hopeless)
+    }
+
+    @Test(
+        "Somebody else's name servers stay, even if their names look like the site's",
+        arguments: [NameReport.Probe.Result.other, .closed])
+    func lookalikes(_ result: NameReport.Probe.Result) throws {
+        let found = try restored(.addressRecords, b: result) { $0.pointName(to: "192.0.2.1") }
+        #expect(found.titles.isEmpty && found.check.orderProspect == .good)
+    }
+
+    @Test("Only name servers with the names that the site gives them can be its own") func ownNames() {
+        func isOwn(_ name: String, _ hosts: String...) -> Bool {
+            Delegation(of: name, to: hosts.map { .init($0, at: []) }).isOwn
+        }
+        let name = "social.club.example"
+        #expect(isOwn(name, "social-a.club.example", "social-new-york.club.example", "b.ns.social.club.example"))
+        #expect(isOwn("club.example", "a.ns.club.example") && !isOwn("club.example", "club-a.example"))
+        #expect(!isOwn(name) && !isOwn(name, "social-a.club.example", "ns1.provider.example"))
+        for host in ["ns1.club.example", "social-a.other.example", "a.ns.club.example", "ns.\(name)", name] {
+            #expect(!isOwn(name, host), "\(host)")
+        }
+    }
+
+    @Test("A new b does not take the name server's name from an a that has the former b's machine") func reused() throws
+    {
+        let own = try ip("192.0.2.1")
+        let found = try verdict(.nameServers, voters: 1) { status in
+            status.changeName { $0.delegates = [.init("social-b.club.example", at: [own])] }
+        }
+        #expect(found.titles.isEmpty)
+        #expect(
+            NameRecords(found.check).changes(forNew: "b") == [
+                "+ social.club.example. NS social-b2.club.example.", "+ social-b2.club.example. A NEW-ADDRESS",
+            ])
     }
 }

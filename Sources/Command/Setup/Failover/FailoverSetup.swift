@@ -40,21 +40,41 @@ struct FailoverSetup {
         }
     }
 
-    /// The reason why DNS failover may not work for this site, or would do harm. Nil if none is known.
-    var doubtAboutNameServer: String? {
+    /// Whether DNS failover suits a site.
+    enum Suitability: Equatable {
+        case suitable
+        /// The name is still delegated to former machines of the site.
+        case usedBefore
+        /// It may not work, or would do harm, for this reason.
+        case doubtful(String)
+    }
+
+    var suitabilityOfNameServer: Suitability {
         guard let name = plan.publicAddress?.name, let own = try? NameServers(plan, hosts: hosts).own else {
-            return "it needs a domain name, and an address that visitors can reach"
+            return .doubtful("it needs a domain name, and an address that visitors can reach")
         }
-        if !plan.isEncrypted || plan.isForwarded { return "visitors would bypass your proxy or load balancer" }
-        if own.isPrivate || !Machine.has(plan.address) { return "this machine has no public address of its own" }
-        if Machine.isTaken(own, port: 53) { return "another program uses port 53" }
+        if !plan.isEncrypted || plan.isForwarded {
+            return .doubtful("visitors would bypass your proxy or load balancer")
+        }
+        if own.isPrivate || !Machine.has(plan.address) {
+            return .doubtful("this machine has no public address of its own")
+        }
+        if Machine.isTaken(own, port: 53) { return .doubtful("another program uses port 53") }
         let parent = ParentZone(of: name)
-        let delegates = parent?.delegates ?? []
-        if delegates.contains(where: { $0.addresses.contains(own) }) { return nil }
-        guard name.split(separator: ".").count > 2, delegates.isEmpty, parent?.hasMailRecords != true else {
-            return "it would replace all other DNS records of \(name), such as those for mail"
+        return Self.suitability(
+            of: parent?.probeDelegation() ?? Delegation(of: name, to: []), at: own,
+            hasMailRecords: parent?.hasMailRecords == true)
+    }
+
+    /// - Parameter own: this machine's address.
+    static func suitability(of delegation: Delegation, at own: IPAddress, hasMailRecords: Bool) -> Suitability {
+        let (name, delegates) = (delegation.name, delegation.delegates)
+        if delegation.isOwn { return .usedBefore }
+        if delegates.contains(where: { $0.addresses.contains(own) }) { return .suitable }
+        guard name.split(separator: ".").count > 2, delegates.isEmpty, !hasMailRecords else {
+            return .doubtful("it would replace all other DNS records of \(name), such as those for mail")
         }
-        return nil
+        return .suitable
     }
 
     private func checkNameServer(isForwarded: Bool) throws(CLIError) {

@@ -17,6 +17,8 @@ struct NameServers {
 
     /// The time for which resolvers may keep the site's addresses, in seconds. The health checks need up to 8 s more to drop one.
     static let timeToLive = 3
+    /// The serial number and the timers of the SOA record. A new machine recognizes the site's former ones by them, so they must stay.
+    static let zoneNumbers = [1, 7_200, 1_800, 1_209_600, 60]
 
     let plan: SetupPlan
     /// The public name.
@@ -126,7 +128,7 @@ struct NameServers {
         let head = [
             "; Starling rewrites this file when the members change. Your own records belong in the folder zones.",
             "$TTL 300",
-            "@ 60 SOA \(servers.first?.label ?? "ns") hostmaster 1 7200 1800 1209600 60",
+            "@ 60 SOA \(servers.first?.label ?? "ns") hostmaster \(Self.zoneNumbers.map { "\($0)" }.joined(separator: " "))",
             "@ \(Self.timeToLive)/\(Self.timeToLive) DYNA metafo!site",
         ]
         let lines = servers.flatMap { ["@ NS \($0.label)", "\($0.label) \(recordType) \($0.address)"] }

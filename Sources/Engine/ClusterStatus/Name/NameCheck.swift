@@ -31,8 +31,12 @@ package struct NameCheck: Sendable {
     package let machines: [Machine]
     let floatingAddress: IPAddress?
     /// All addresses that any server was given, because visitors have different resolvers, too. Nil if no resolver has answered.
+    /// Empty if `isHidden`, because the addresses then come from the old name servers, and not from records.
     let resolved: [IPAddress]?
-    let delegates: [NameReport.Delegate]?
+    /// Nil if the parent zone was not asked, or has not answered.
+    package let delegation: Delegation?
+    /// Whether the NS records of an earlier DNS failover hide the address records that the name needs now.
+    package let isHidden: Bool
     /// By the name of the server that made them.
     private let reports: [String: NameReport]
 
@@ -46,8 +50,15 @@ package struct NameCheck: Sendable {
         route = sorted.map(\.route).max { $0.rawValue < $1.rawValue } ?? first.route
         floatingAddress = sorted.compactMap(\.floatingAddress).first
         let answers = sorted.compactMap(\.resolved)
-        resolved = answers.isEmpty ? nil : Set(answers.joined()).sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
-        delegates = first.delegates ?? sorted.compactMap(\.delegates).first
+        let addresses = Set(answers.joined()).sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+        let delegation = (first.delegates ?? sorted.compactMap(\.delegates).first).map {
+            Delegation(of: first.name, to: $0, probes: sorted.flatMap(\.probes))
+        }
+        self.delegation = delegation
+        // If the name resolves although no machine answers for it, other name servers do, which the probes cannot reach.
+        let isInUse = addresses.isEmpty || delegation?.answering.isEmpty == false
+        isHidden = route != .nameServers && delegation?.isOwn == true && isInUse
+        resolved = isHidden ? [] : answers.isEmpty ? nil : addresses
     }
 
     /// Nil if this server does not check the name, or has not done so yet.
@@ -61,7 +72,8 @@ package struct NameCheck: Sendable {
     // MARK: - Addresses
 
     package var isResolved: Bool { resolved != nil }
-    package var knowsDelegation: Bool { delegates != nil }
+    package var knowsDelegation: Bool { delegation != nil }
+    var delegates: [NameReport.Delegate]? { delegation?.delegates }
 
     /// Resolvers may remember for some minutes that a name did not exist, but a delegation shows that it does now.
     package var leadsNowhere: Bool { resolved == [] && !isDelegated }
@@ -86,6 +98,12 @@ package struct NameCheck: Sendable {
 
     /// Whether the machines are the name's name servers already.
     package var isDelegated: Bool { route == .nameServers && machines.contains { delegate(of: $0) != nil } }
+
+    /// The addresses of former machines that are still the name's name servers, and still answer. They lead visitors to themselves.
+    package var formerNameServers: [IPAddress] {
+        guard let delegation, delegation.isOwn else { return [] }
+        return delegation.answering.filter { address in !machines.contains { $0.addresses.contains(address) } }
+    }
 
     func delegate(of machine: Machine) -> NameReport.Delegate? {
         delegates?.first { delegate in machine.addresses.prefix(1).contains(where: delegate.addresses.contains) }
@@ -178,7 +196,8 @@ package struct NameCheck: Sendable {
     }
 
     package var orderProspect: OrderProspect {
-        guard let resolved else { return route == .nameServers ? .hopeless : .good }
+        // Only a machine that cannot ask the parent zone either has no reason to expect that the authority fails.
+        guard let resolved else { return route == .nameServers || knowsDelegation ? .hopeless : .good }
         guard resolved.isEmpty || !isForwarded else { return .good }
         let reached = resolved.count { address in
             guard let owner = machines.first(where: { $0.addresses.contains(address) }) else {
@@ -186,7 +205,7 @@ package struct NameCheck: Sendable {
             }
             return owner.isUp && !closedAddresses(of: owner, port: NameReport.challengePort).contains(address)
         }
-        return reached == 0 ? .hopeless : reached < resolved.count ? .partial : .good
+        return reached == 0 ? .hopeless : reached < resolved.count || !formerNameServers.isEmpty ? .partial : .good
     }
 }
 

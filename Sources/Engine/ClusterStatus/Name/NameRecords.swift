@@ -38,6 +38,11 @@ package struct NameRecords {
 
     /// The records that lead visitors to a wrong place. While a machine is down, an unknown address may be one of its own.
     package var stale: [String] {
+        guard !check.isHidden else {
+            return (check.delegates ?? []).flatMap { delegate in
+                [nameServerRecord(delegate.host)] + delegate.addresses.map { Self.record(delegate.host, $0) }
+            }
+        }
         guard !check.isForwarded else { return [] }
         guard check.route == .nameServers, check.delegates?.isEmpty == false else {
             let wrong = check.route == .floatingAddress ? check.resolved?.filter { $0 != check.floatingAddress } : nil
@@ -127,14 +132,14 @@ package struct NameRecords {
         return !hosts.isEmpty && !hosts.contains(where: isBeside)
     }
 
-    /// Begins with a dot.
-    private var parent: String { String(name.drop { $0 != "." }) }
-
-    private func isBeside(_ host: String) -> Bool { host.drop { $0 != "." } == parent }
+    private func isBeside(_ host: String) -> Bool { host.drop { $0 != "." } == name.drop { $0 != "." } }
 
     private func isOwn(_ host: String) -> Bool { needsGlue ? host.hasSuffix("." + name) : isBeside(host) }
 
     private func host(of server: String) -> String {
-        needsGlue ? "\(server).ns.\(name)" : "\(name.prefix { $0 != "." })-\(server)\(parent)"
+        let usual = Delegation.host(of: server, for: name, withGlue: needsGlue)
+        // A site that was restored on the machine of the former b has a server a under the name of b.
+        let isTaken = check.machines.contains { $0.name != server && check.delegate(of: $0)?.host == usual }
+        return isTaken ? Delegation.host(of: server + "2", for: name, withGlue: needsGlue) : usual
     }
 }

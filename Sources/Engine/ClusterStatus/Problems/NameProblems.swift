@@ -54,27 +54,38 @@ package struct NameProblems {
         let (name, unnamed) = (check.name, records.unnamed.map(\.name))
         guard check.leadsNowhere || !records.missing.isEmpty || !records.stale.isEmpty else { return nil }
         let (title, consequence): (Phrase, Phrase)
-        if check.leadsNowhere {
+        var isWarning = false
+        if check.delegation?.isOwn == true, check.isHidden || check.route == .nameServers && !check.isDelegated {
+            title = Phrase("\(name) still leads to former machines")
+            consequence = Phrase("Visitors cannot find the site.")
+        } else if check.leadsNowhere {
             (title, consequence) = (Phrase("\(name) is not in the DNS"), Phrase("Visitors cannot find the site."))
         } else if check.route == .nameServers, !check.isDelegated {
             title = Phrase("The DNS failover is not in use yet")
             consequence = Phrase("If a machine fails, visitors are still led to it.")
+            isWarning = check.running.contains(where: check.isNamed)
         } else if !records.stale.isEmpty {
             title = Phrase("\(name) leads to a wrong address")
             consequence = Phrase("Visitors who are led there must wait, or get an error.")
         } else {
             title = Phrase("\(name) does not lead to \(SiteProblem.list(unnamed))")
             consequence = Phrase("If the other machines fail, nobody finds the site.")
+            isWarning = unnamed.count < check.running.count
         }
         let changes = records.changes
         // While any machine is down, nobody knows whether a stale address is gone.
         let servers = records.stale.isEmpty ? unnamed : check.machines.map(\.name)
         return SiteProblem(.dnsRecords, of: servers, title, consequence: consequence, remedy: remedy(changes))
-            .with(command: changes.isEmpty ? nil : changes.joined(separator: "\n"))
+            .with(command: changes.isEmpty ? nil : changes.joined(separator: "\n"), isWarning: isWarning)
     }
 
     private func remedy(_ changes: [String]) -> Phrase {
         if changes.isEmpty { return Phrase("Enter the address of your proxy, load balancer or router in the DNS.") }
+        if check.isHidden {
+            return Phrase(
+                "The NS records of the former DNS failover hide the name’s address records. In the DNS, remove the records with -, and add any with +."
+            )
+        }
         if check.route == .nameServers, records.needsGlue {
             return Phrase(
                 "At the registrar of \(check.name), add the NS and glue records with +, and remove any with -. First copy its other records, such as those for mail, as the manual’s page on failover says."

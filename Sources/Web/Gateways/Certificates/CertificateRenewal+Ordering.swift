@@ -100,9 +100,11 @@ extension CertificateRenewal {
     private mutating func awaitName(_ prospect: NameCheck.OrderProspect) throws {
         let reason =
             prospect == .partial
-            ? "some addresses of \(settings.name) do not lead to port 80 of a running server"
-            : "\(settings.name) does not lead to port 80 of a running server"
-        report("there is no new certificate, because \(reason). The servers order one as soon as that changes")
+            ? "the authority would find the site only at some addresses of \(settings.name)"
+            : "the authority would not find the site at \(settings.name)"
+        report(
+            "there is no new certificate, because \(reason). `starling cluster status` says why. The servers order one as soon as that changes"
+        )
         try CertificateDelay(reason: reason, awaitsName: true).write(in: settings.directory)
     }
 
