@@ -211,6 +211,15 @@ struct BucketClient: Sendable {
         return refusal.isTemporary ? .busy(refusal.quotation) : .refused(refusal.advice)
     }
 
+    /// The answer that a stranger gets.
+    func askWithoutKey(_ url: OutgoingURL) async throws(BlobFailure) -> OutgoingReply {
+        do {
+            return try await http.send(OutgoingRequest("GET", url), within: timeouts.perTry, silence: timeouts.silence)
+        } catch {
+            throw BlobFailure(.unavailable, "The object store cannot be used now: \(error).")
+        }
+    }
+
     /// Whether this is a page for people. A proxy may send one with the status 200 while the service is away, and the object is lost.
     private static func isPage(_ body: [UInt8]) -> Bool {
         let beginning = String(decoding: body.prefix(256), as: UTF8.self).lowercased()

@@ -4,7 +4,7 @@ import Sodium
 
 /// Files in a bucket, by their names. `ObjectStorage` ignores them, so both may use the same bucket.
 public struct BucketFiles: Sendable {
-    private let client: BucketClient
+    let client: BucketClient
     public let bucket: Bucket
 
     /// - Parameter now: seconds since 1970.

@@ -55,7 +55,6 @@ extension ObjectStorage {
         var problem: BlobFailure?
         do throws(BlobFailure) {
             try await bucket.put(mark.name, mark.content, hash: mark.hash)
-            _ = try await bucket.get(mark.name)
             try await lookAtMarks()
             // There is no such object. Deleting it needs the same right as deleting others.
             try await bucket.delete("\(ClusterMark.prefix)none")
@@ -75,12 +74,10 @@ extension ObjectStorage {
         }
     }
 
-    /// Looks for the marks of other clusters, and writes this one's if it is missing.
+    /// Looks for the marks of other clusters, and writes this one's if it is missing. Throws if strangers can read that.
     private func lookAtMarks() async throws(BlobFailure) {
-        let objects = try await bucket.list(ClusterMark.prefix)
-        note(objects)
-        guard !objects.contains(where: { $0.name == mark.name }) else { return }
-        try await bucket.put(mark.name, mark.content, hash: mark.hash)
+        note(try await bucket.list(ClusterMark.prefix))
+        try await privacy.requireNow()
     }
 
     private func note(_ objects: [BucketClient.ListedObject]) {

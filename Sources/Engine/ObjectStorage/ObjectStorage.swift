@@ -25,6 +25,8 @@ public final class ObjectStorage: BlobStore {
     let former: any BlobStore
     let recent: RecentBlobs
     let mark: ClusterMark
+    /// Some pictures and documents are private.
+    let privacy: BucketPrivacy
     private let adding = AddingLimit()
     /// Downloads in progress. All who want the same blob share one.
     private let downloads = Mutex<[BlobID: Download]>([:])
@@ -56,6 +58,7 @@ public final class ObjectStorage: BlobStore {
         self.former = former
         recent = RecentBlobs(in: directory)
         mark = ClusterMark(of: cluster)
+        privacy = BucketPrivacy(bucket, probes: [mark.name], content: mark.content)
         former.lend { [recent] id, offset, count in recent.piece(of: id, at: offset, upTo: count) }
     }
 
@@ -70,6 +73,7 @@ public final class ObjectStorage: BlobStore {
         try await adding.run(content.count) { () async throws(BlobFailure) in
             let id = BlobID(of: content)
             do throws(BlobFailure) {
+                if privacy.wasPublic { throw privacy.refusal }
                 // Write the blob even if it is there, because only recently written ones are safe from being deleted.
                 let version = try await bucket.put(id, content)
                 _ = recent.keep(id, content, version: version)

@@ -7,12 +7,12 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from servers import Cluster, Failed, Program, wait_until
+from servers.bucket import MockBucket
 from servers.forms import MULTIPART, multipart
 from servers.person import PASSWORD, Person
 from servers.waiting import PATIENCE
 
 from .comparison import Difference, differences
-from .mock_bucket import MockBucket
 from .pictures import square
 from .replacement import release
 from .upgrade_on_disk import STATUSES

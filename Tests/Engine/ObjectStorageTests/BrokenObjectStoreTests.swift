@@ -247,6 +247,20 @@ struct BrokenObjectStoreTests {
         #expect(lines.all.isEmpty && storage.condition.problem == nil, "\(lines.all)")
     }
 
+    @Test("A bucket that strangers can read is a problem, and gets no picture until it is private")
+    func publicBucket() async throws {
+        let store = try await TestBucket.start()
+        let storage = storage(store)
+        store.open("/pictures/")
+        await storage.check()
+        #expect(storage.condition.problem?.contains("Strangers can read") == true)
+        await #expect(throws: BlobFailure.self) { try await storage.add([1]) }
+        #expect(store[BlobID(of: [1]).description] == nil)
+        store.open(nil)
+        await storage.check()
+        #expect(try await store[storage.add([1]).description] != nil && storage.condition.problem == nil)
+    }
+
     @Test("A problem is reported once when it is found, and once when it is solved")
     func reports() async throws {
         let store = try await TestBucket.start()

@@ -17,9 +17,13 @@ final class TestBucket: Sendable {
     private final class Contents: Sendable {
         let objects = Mutex<[String: Object]>([:])
         let fault = Mutex<Receiver.Reply?>(nil)
+        /// The beginning of the targets that need no key.
+        let opened = Mutex<String?>(nil)
 
         func answer(_ request: Receiver.Request) -> Receiver.Reply {
             if let fault = fault.withLock({ $0 }) { return fault }
+            let isOpen = opened.withLock { $0 }.map(request.target.hasPrefix) ?? false
+            guard isOpen || request.header("Authorization") != nil else { return .init(403) }
             let name = String(request.target.dropFirst("/pictures/".count))
             return objects.withLock { objects in
                 switch request.method {
@@ -71,6 +75,9 @@ final class TestBucket: Sendable {
 
     /// - Parameter fault: the answer to every request; nil if the store works.
     func fail(with fault: Receiver.Reply?) { contents.fault.withLock { $0 = fault } }
+
+    /// Lets strangers read the targets with this beginning; nil for none.
+    func open(_ beginning: String?) { contents.opened.withLock { $0 = beginning } }
 
     /// Accepts connections, and answers much later than anybody waits.
     static let silence = Receiver.Reply(200, after: .seconds(3_600))

@@ -1,4 +1,4 @@
-"""Services on the loopback interface: a bucket, a monitor that expects heartbeats, and a load balancer."""
+"""Services on the loopback interface: a monitor that expects heartbeats, and a load balancer."""
 
 import select
 import socket
@@ -34,34 +34,15 @@ class Service(Background, ThreadingHTTPServer):
         raise NotImplementedError
 
 
-class Bucket(Service):
-    """Checks no signature, and lists no objects."""
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.objects: dict[str, bytes] = {}
-        self.accepts_key = True
-
-    def answer(self, method: str, path: str, body: bytes) -> tuple[int, bytes]:
-        if not self.accepts_key:
-            return 403, b"<Error><Code>InvalidAccessKeyId</Code></Error>"
-        if "?list-type" in path:
-            return 200, b"<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>"
-        if method == "PUT":
-            self.objects[path] = body
-        if method != "GET":
-            return 200, b""
-        return (200, self.objects[path]) if path in self.objects else (404, b"<Error><Code>NoSuchKey</Code></Error>")
-
-
 class Monitor(Service):
     def __init__(self) -> None:
         super().__init__()
         self.calls: list[tuple[float, str]] = []
+        self.status = 200
 
     def answer(self, method: str, path: str, body: bytes) -> tuple[int, bytes]:
         self.calls.append((time.monotonic(), path))
-        return 200, b"OK"
+        return self.status, b""
 
     def paths_since(self, moment: float) -> list[str]:
         return [path for arrival, path in self.calls if arrival >= moment]

@@ -5,10 +5,10 @@ from pathlib import Path
 
 from disk import Effect
 from servers import Failed, wait_until
+from servers.bucket import MockBucket
 
 from ..actions import post_picture
 from ..alarms import Alarms
-from ..mocks import Bucket
 from ..scene import scene
 from ..site import Site
 
@@ -55,9 +55,9 @@ def scarce_files(site: Site, alarms: Alarms) -> None:
 
 @scene("object-store")
 def refusing_bucket(site: Site, alarms: Alarms) -> None:
-    bucket, key = site.enter_context(Bucket()), site.folder / "bucket.key"
+    bucket, key = site.enter_context(MockBucket()), site.folder / "bucket.key"
     key.write_text("club:made-up")
-    site.open("--object-store", f"{bucket.url}/pictures", "--object-store-key-file", key)
+    site.open("--object-store", bucket.url, "--object-store-key-file", key)
     post_picture(site)
     with alarms.fault("object-store"):
         bucket.accepts_key = False

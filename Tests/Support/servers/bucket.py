@@ -1,4 +1,4 @@
-"""An S3 bucket in memory, on the loopback interface. It checks no signature.
+"""An S3 bucket in memory, on the loopback interface. It demands a signature, but does not check it.
 
 moto does not fit: it refuses each signed listing whose prefix has a slash, even from Amazon's own client.
 """
@@ -23,6 +23,9 @@ class MockBucket(ThreadingHTTPServer):
         self.url = f"http://127.0.0.1:{self.server_port}/{NAME}"
         # Each object's content and time, by its key.
         self.objects: dict[str, tuple[bytes, str]] = {}
+        self.accepts_key = True
+        self.is_public = False
+        self.refuses_deletions = False
 
     def __enter__(self) -> Self:
         threading.Thread(target=self.serve_forever, daemon=True).start()
@@ -59,10 +62,16 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self) -> tuple[int, bytes]:
         address, objects = urlsplit(self.path), self.server.objects
         key = unquote(address.path).removeprefix(f"/{NAME}/")
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if not self.server.accepts_key:
+            return 403, b"<Error><Code>InvalidAccessKeyId</Code></Error>"
+        is_allowed = "Authorization" in self.headers or (self.server.is_public and self.command == "GET")
+        if not is_allowed or (self.command == "DELETE" and self.server.refuses_deletions):
+            return 403, b"<Error><Code>AccessDenied</Code></Error>"
         if address.path == f"/{NAME}":
             return 200, self.server.listing(dict(parse_qsl(address.query)))
         if self.command == "PUT":
-            objects[key] = (self.rfile.read(int(self.headers["Content-Length"])), time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime()))
+            objects[key] = (body, time.strftime("%Y-%m-%dT%H:%M:%S.000Z", time.gmtime()))
             return 200, b""
         if self.command == "DELETE":
             objects.pop(key, None)
