@@ -6,6 +6,7 @@ import Foundation
 import Glibc
 import Localization
 import Microblog
+import ObjectStorage
 import PluralNouns
 import Raft
 import Synchronization
@@ -18,8 +19,6 @@ final class ServerBackups: SiteBackups {
     private struct State {
         /// The place's backups at the last survey, and those among them that are of a history.
         var survey: (all: [SavedBackup], history: SiteHistory, own: [SavedBackup], isComplete: Bool)?
-        /// The backup that was just written and read back.
-        var fresh: String?
         /// For the folder of a backup that somebody saved by hand. A disk that hangs gets no second request.
         var second: (path: String, copier: LogCopier, isBusy: Bool)?
         /// Its last result.
@@ -79,10 +78,11 @@ final class ServerBackups: SiteBackups {
             var own = catalog.backups(of: history, upTo: try await server.applied()).map(\.saved)
             // A backup that cannot be read just now is not gone.
             if let known, known.history == history, catalog.failure != nil { own += known.own }
-            survey.backups = all.filter(own.contains)
+            survey.backups = all.filter { saved in own.contains { $0.name == saved.name } }
             state.withLock { [survey] in $0.survey = (all, history, survey.backups, catalog.failure == nil) }
         }
-        survey.isInUse = all.contains { SavedBackup.time(ofName: $0.name) != nil }
+        survey.isInUse = all.contains { $0.kind != nil }
+        survey.isPublic = await (location.files as? BackupBucket)?.privacy.isPublicNow() ?? false
         if let disk = await location.folder?.disk(comparedWith: data) {
             (survey.mountPoint, survey.isOnDataDisk) = disk
         }
@@ -106,8 +106,9 @@ final class ServerBackups: SiteBackups {
     func make(_ name: String, in history: SiteHistory, unlessBeyond known: [SavedBackup]?) async throws -> String? {
         let lock = try await location.folder?.lock()
         defer { lock?.close() }
-        let earlier = try await survey(history).backups
-        if let known, earlier.contains(where: { !known.contains($0) }) { return nil }
+        let survey = try await survey(history)
+        let earlier = survey.backups
+        if let known, !Set(earlier.map(\.name)).isSubset(of: known.map(\.name)) { return nil }
         // Another site may have taken the name. The next attempt has another.
         guard !names.contains(name) else { return nil }
         // The server may delete this snapshot while the pictures are saved, but an open file outlives its name.
@@ -119,11 +120,12 @@ final class ServerBackups: SiteBackups {
         let copy = try? await copier.copy(history, backups: [name], turn: 0, isFinal: true)
         if case .diverged(let reason) = copy { throw Failure(.busy, reason) }
         // The pictures come first, so that a stop leaves no backup without them.
-        let (new, missing) = try await save(picturesOf: backup)
+        let ownDisk = survey.isOnDataDisk ? location.folder : nil
+        let (new, missing) = try await save(picturesOf: backup, sparing: ownDisk)
+        try await blocking { () throws in try ownDisk?.requireRoom(for: Int(file.seekToEnd())) }
         try await location.save(backup, as: name)
         // Without a lock, another server may have taken the new pictures for unused ones.
-        if lock == nil { _ = try await save(picturesOf: backup) }
-        state.withLock { $0.fresh = name }
+        if lock == nil { _ = try await save(picturesOf: backup, sparing: ownDisk) }
         log.say("the backup \(location)/\(name) is complete, with \(new, "new picture")")
         if missing > 0 { warn("the backup \(location)/\(name) lacks \(missing, "picture") that cannot be read") }
         // Admins were told of a gap that this backup closes.
@@ -131,51 +133,55 @@ final class ServerBackups: SiteBackups {
         return earlier.last { $0.name != name && $0.time <= server.now }?.name ?? name
     }
 
-    private func save(picturesOf backup: BackupContents) async throws -> (new: Int, missing: Int) {
+    /// - Parameter ownDisk: the folder, if it is on the disk of this server's data. A backup must not fill that.
+    private func save(
+        picturesOf backup: BackupContents, sparing ownDisk: BackupFolder?
+    ) async throws -> (new: Int, missing: Int) {
         let lacking = backup.pictures.subtracting(try await location.pictures().keys)
-        let missing = try await location.save(lacking, from: server.pictureForBackup).count
+        let source: BackupPlace.PictureSource = { [server] id in
+            let content = try await server.pictureForBackup(id)
+            try await blocking { () throws in try ownDisk?.requireRoom(for: content?.count ?? 0) }
+            return content
+        }
+        let missing = try await location.save(lacking, from: source).count
         return (lacking.count - missing, missing)
     }
 
     func tryRestore(of base: String, until backup: String) async throws {
-        do { try await trial.run(from: base, until: backup) } catch {
-            state.withLock { $0.fresh = nil }
-            throw error
-        }
+        try await trial.run(from: base, until: backup)
+        try await location.notePassedTrial(of: backup)
         log.say("the trial restore of \(location)/\(backup) has succeeded")
     }
 
-    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String] {
-        var rotation = rotation(in: location, history, retention)
-        rotation.fresh = state.withLock { $0.fresh.take() }
-        let damaged = try await run(rotation).damaged
-        for (name, problem) in damaged.sorted(by: { $0.key < $1.key }) {
-            warn(
-                "the older backup \(name) in \(place) is damaged or unreadable, so no unused pictures are deleted there: \(problem)"
-            )
-        }
-        return damaged
-    }
+    // MARK: - Rotating
 
-    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool {
-        var rotation = rotation(in: BackupPlace(folder: folder), history, Retention(count: .max, oldest: oldest))
-        rotation.isSuperseded = true
-        return try await run(rotation).hasBackups
-    }
-
-    private func rotation(in place: BackupPlace, _ history: SiteHistory, _ retention: Retention) -> BackupRotation {
-        BackupRotation(
-            place: place, history: history, retention: retention, formerCluster: server.origin?.cluster.description,
-            scratch: data + "/rotation.snapshot")
-    }
-
-    private func run(_ rotation: BackupRotation) async throws -> (damaged: [String: String], hasBackups: Bool) {
+    func rotate(_ history: SiteHistory, by plan: BackupPlan, inFormer former: String?) async throws -> RotationResult {
+        let rotation = BackupRotation(
+            place: former.map { BackupPlace(folder: $0) } ?? location, history: history, plan: plan,
+            formerCluster: server.origin?.cluster.description, successor: former == nil ? nil : location)
         // The lock would make a folder that is missing.
-        guard try await !rotation.place.backups().isEmpty else { return ([:], false) }
+        guard try await !rotation.place.backups().isEmpty else { return RotationResult() }
         let lock = try await rotation.place.folder?.lock()
         defer { lock?.close() }
-        return try await rotation.run(at: server.now)
+        let result = try await rotation.run(at: server.now)
+        for (name, problem) in result.damaged.sorted(by: { $0.key < $1.key }) {
+            warn(
+                "the older backup \(name) in \(rotation.place) is damaged or unreadable, so no unused pictures are deleted there: \(problem)"
+            )
+        }
+        return result
     }
+
+    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan? {
+        try await location.recordedPlan(of: history)
+    }
+
+    func record(_ plan: BackupPlan, of history: SiteHistory) async throws {
+        // The folder's disk may not be mounted.
+        if try await !location.backups().isEmpty { try await location.record(plan, of: history) }
+    }
+
+    // MARK: - Snapshots
 
     /// The path of a snapshot with everything that the cluster had when this was called.
     private func newestSnapshot() async throws -> String {

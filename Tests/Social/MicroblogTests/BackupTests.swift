@@ -24,6 +24,9 @@ struct BackupTests {
         let name = SavedBackup.name(at: 1_798_167_600_000)
         #expect(name == "starling-2026-12-25-030000.snapshot")
         #expect(SavedBackup.time(ofName: name) == 1_798_167_600_000)
+        for kind in [SavedBackup.Kind.nightly, .byHand, .extra] {
+            #expect(SavedBackup(name: SavedBackup.name(at: 0, kind), time: 0, byteCount: 0).kind == kind)
+        }
         for other in ["backup.snapshot", "starling-2026-12-25.snapshot", "starling-.snapshot"] {
             #expect(SavedBackup.time(ofName: other) == nil)
         }
@@ -48,7 +51,7 @@ struct BackupTests {
             server.store.change { $0.fails = true }
             try await server.look(now)
             #expect(try await server.health.facts.backupError == "server a, /backups: the disk is full")
-            #expect(server.store.steps == ["rotate"], "old files may be what fills the disk")
+            #expect(server.store.steps == ["rotate"], "a shorter plan may make room")
             server.store.change { ($0.fails, $0.steps) = (false, []) }
             for minutes: UInt64 in [1, 59, 60, 61, 600] { try await server.look(now + .minutes(minutes)) }
             #expect(server.store.steps == ["make", "try", "rotate"])
@@ -57,9 +60,68 @@ struct BackupTests {
             #expect(try await server.service.health(at: now + .days(2)).facts.missing == nil)
             #expect(try await server.service.health(at: now + .days(3)).facts.missing == .old(days: 2))
             try await server.look(now + .days(1))
-            let retention = try #require(server.store.state.withLock { $0.retention })
-            #expect(server.store.made == 2 && retention.count == 7)
-            #expect(test.microblog.clock.now.since(retention.oldest).wholeDays == 7)
+            #expect(server.store.made == 2 && server.store.state.withLock { $0.rotatedBy?.kept } == 7)
+        }
+    }
+
+    @Test("A failure under a clock that was ahead delays no later night")
+    func failureAhead() {
+        var schedule = BackupSchedule()
+        let now = BackupSchedule.night(before: 1_798_167_600_000) + .hours(5)
+        schedule.note(.nightly, at: now + .days(365), failure: .hours(1))
+        #expect(schedule.due(at: now + .days(365), among: [], turn: 0, wantsExtra: false) == nil)
+        #expect(schedule.due(at: now, among: [], turn: 0, wantsExtra: false) == .nightly)
+    }
+
+    @Test("A site that was put back gets the longer plan from its place before it rotates, and an admin can shorten it")
+    func planOfPlace() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            server.store.change { $0.recorded = BackupPlan(isNightly: true, kept: 30, revision: 2) }
+            try await server.look(now)
+            #expect(try await server.service.plan().kept == 30)
+            #expect(server.store.state.withLock { $0.rotatedBy?.kept } == 30)
+            let alice = try await test.signIn("alice")
+            try await server.service.set(BackupPlan(isNightly: true, kept: 20), by: alice)
+            try await server.look(now + .minutes(1))
+            #expect(server.store.state.withLock { $0.recorded?.kept } == 20)
+            server.store.change { $0.fails = true }
+            try await server.service.set(BackupPlan(isNightly: true, kept: 3), by: alice)
+            try await server.look(now + Self.day)
+            #expect(server.store.state.withLock { $0.rotatedBy?.kept } == 3, "a full place cannot record it")
+        }
+    }
+
+    @Test("Backups that stay too long are a problem until a rotation, here or at another server, finds none")
+    func keptLonger() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            server.store.change { $0.keptReason = "locked" }
+            try await server.look(now)
+            server.store.change { $0.trialHangs = true }
+            let second = Task { try await server.look(now + .days(1)) }
+            try await eventually("the trial has begun") { server.store.steps.count { $0 == "try" } == 2 }
+            #expect(try await server.health.facts.keptLonger == "server a, /backups: locked")
+            server.store.change { $0.trialHangs = false }
+            try await second.value
+            let next = now + .days(2)
+            server.store.change { $0.backups.append(.init(name: SavedBackup.name(at: next), time: next, byteCount: 1)) }
+            try await server.look(next)
+            #expect(try await server.health.facts.keptLonger == nil)
+        }
+    }
+
+    @Test("A bucket that strangers can read is a problem, and gets its backup as soon as it is private")
+    func publicBucket() async throws {
+        try await TestMicroblog.use { test in
+            let server = BackupServer(test.microblog, CountedBackups(isBucket: true))
+            let now = afternoon(test.microblog)
+            server.store.change { $0.isPublic = true }
+            try await server.look(now)
+            #expect(try await server.health.facts.openBucket?.contains("strangers") == true && server.store.made == 0)
+            server.store.change { $0.isPublic = false }
+            try await server.look(now + .minutes(1))
+            #expect(try await server.health.facts.openBucket == nil && server.store.made == 1)
         }
     }
 
@@ -155,7 +217,7 @@ struct BackupTests {
             await expectProblem(.notAllowed) { try await backups.set(BackupPlan(isNightly: true), by: bob) }
             await expectProblem(.invalid) { try await backups.set(BackupPlan(isNightly: true, kept: 0), by: alice) }
             try await backups.set(BackupPlan(isNightly: true, kept: 3), by: alice)
-            #expect(try await backups.plan() == BackupPlan(isNightly: true, kept: 3))
+            #expect(try await backups.plan() == BackupPlan(isNightly: true, kept: 3, revision: 1))
             try await server.look(now)
             #expect(server.store.made == 1)
         }

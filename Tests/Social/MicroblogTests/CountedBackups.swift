@@ -19,7 +19,11 @@ final class CountedBackups: SiteBackups {
         var mountPoint = "/mnt"
         var isOnDataDisk = false
         var log = LogCopyState.current
-        var retention: Retention?
+        var isPublic = false
+        /// The plan that the place has recorded, and that of the last rotation.
+        var recorded: BackupPlan?
+        var rotatedBy: BackupPlan?
+        var keptReason: String?
         var members = ["a": "1", "b": "2"]
     }
 
@@ -60,6 +64,7 @@ final class CountedBackups: SiteBackups {
         var survey = PlaceSurvey()
         survey.backups = try await backups().filter { $0.time.seconds >= history.began.seconds }
         (survey.mountPoint, survey.isOnDataDisk) = state.withLock { ($0.mountPoint, $0.isOnDataDisk) }
+        (survey.isInUse, survey.isPublic) = state.withLock { (!$0.backups.isEmpty, $0.isPublic) }
         return survey
     }
     func make(_ name: String, in history: SiteHistory, unlessBeyond known: [SavedBackup]?) async throws -> String? {
@@ -75,14 +80,16 @@ final class CountedBackups: SiteBackups {
         try await wait(while: \.trialHangs)
         if state.withLock({ $0.trialFails }) { throw Full() }
     }
-    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String] {
-        change { ($0.steps, $0.retention) = ($0.steps + ["rotate"], retention) }
+    func rotate(_ history: SiteHistory, by plan: BackupPlan, inFormer former: String?) async throws -> RotationResult {
+        change { ($0.steps, $0.rotatedBy) = ($0.steps + [former.map { "rotate \($0)" } ?? "rotate"], plan) }
         try await wait(while: \.rotationHangs)
-        return [:]
+        var result = RotationResult()
+        result.keptReason = state.withLock { $0.keptReason }
+        return result
     }
-    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool {
-        change { $0.steps.append("rotate \(folder)") }
-        return false
+    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan? { state.withLock { $0.recorded } }
+    func record(_ plan: BackupPlan, of history: SiteHistory) async throws {
+        try state.withLock { if $0.fails { throw Full() } else { $0.recorded = plan } }
     }
     func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState {
         try await wait()

@@ -128,6 +128,18 @@ struct RestoringTests {
         }
     }
 
+    @Test("Going back keeps a later plan of the backups if that is longer", arguments: [(30, 30), (3, 7)])
+    func backupPlan(later kept: Int, expected: Int) async throws {
+        try await TestMicroblog.use { test in
+            try await restore(test) { later in
+                later.safeguards.append(BackupPlan(isNightly: true, kept: kept).fields)
+            } _: { blog in
+                let plan = try await blog.backups.plan()
+                #expect(plan.kept == expected && plan.isNightly)
+            }
+        }
+    }
+
     @Test("Programs' spaces that were closed to members after the backup close again")
     func programAccess() async throws {
         let closed: [Value] = [.string("spaces of programs"), .string("closed")]

@@ -33,8 +33,11 @@ final class OneBackup: SiteBackups {
         return name
     }
     func tryRestore(of base: String, until backup: String) async throws {}
-    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String] { [:] }
-    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool { false }
+    func rotate(_ history: SiteHistory, by plan: BackupPlan, inFormer former: String?) async throws -> RotationResult {
+        RotationResult()
+    }
+    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan? { nil }
+    func record(_ plan: BackupPlan, of history: SiteHistory) async throws {}
     func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState {
         .current
     }

@@ -48,19 +48,20 @@ struct CopiedLog: Sendable {
 
     /// The files that no restore needs, and the oldest ones that exceed a limit.
     /// - Parameters:
-    ///   - backups: the indices of the history's backups.
-    ///   - bytes: the limit for the files before the newest backup. The later ones always stay.
-    func unneeded(beside backups: [LogIndex], keeping bytes: Int, at now: WallTime) -> [LogFile] {
-        guard let oldest = backups.min(), let newest = backups.max() else { return files }
+    ///   - oldest: the index of the history's oldest backup; nil if it has none.
+    ///   - bytes: the limit for the files before `newest`. Without it, a busy queue would fill any disk.
+    ///   - newest: the index of the newest backup that can be trusted. The later files always stay.
+    func unneeded(from oldest: LogIndex?, keeping bytes: Int, before newest: LogIndex, at now: WallTime) -> [LogFile] {
+        guard let oldest else { return files }
         // Somebody may be copying the folder, and have listed it before the merge.
         let old = CopiedLog(history, pieces.filter { $0.piece?.time ?? now < now - .days(1) })
         let (merged, counted) = (Set(old.files).subtracting(old.unmerged), Set(unmerged))
         var room = bytes
         return files.reversed().filter { file in
-            guard !merged.contains(file) else { return true }
+            guard !merged.contains(file), file.last >= oldest else { return true }
             guard file.last < newest else { return false }
             if file.media != nil || counted.contains(file) { room -= file.byteCount }
-            return file.last < oldest || room < 0
+            return room < 0
         }
     }
 }

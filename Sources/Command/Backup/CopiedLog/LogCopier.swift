@@ -91,10 +91,10 @@ actor LogCopier {
         return owedMedia.isEmpty ? .current : .lacksMedia(owedMedia.count)
     }
 
-    /// Thousands of merged pieces may be due. The copy does not wait for all of them.
+    /// Thousands of merged pieces may be due. The copy does not wait for all of them, and the next rotation reports a refusal.
     private func delete(_ files: [LogFile]) async {
         guard !files.isEmpty else { return }
-        _ = await Task { [place] in await place.delete(files) }.result(within: .seconds(1))
+        _ = await Task { [place] in try await place.delete(files) }.result(within: .seconds(1))
     }
 
     // MARK: - Reading the place

@@ -50,6 +50,12 @@ struct BackupCatalog: Sendable {
         items.sort { $0.index > $1.index }
     }
 
+    /// The backups that servers have made, as a later one lists them.
+    var ids: [String] {
+        (items.map { ($0.saved, Optional($0.index)) } + damaged.map { ($0, nil) }).filter { $0.0.kind != nil }
+            .map { RetainedBackup.id(of: $0.0, index: $0.1) }
+    }
+
     func log(of history: SiteHistory?) -> CopiedLog? { logs.first { $0.history == history } }
 
     /// Without a record: the last history that began before the backup, or its cluster's first one if there is no copied log.
@@ -77,7 +83,10 @@ struct BackupCatalog: Sendable {
         guard failure == nil else { return [] }
         return logs.filter { $0.history.site == history.site }.flatMap { log in
             let backups = items.filter { self.history(of: $0) == log.history } + (log.history == history ? own : [])
-            return log.unneeded(beside: backups.map(\.index), keeping: bytes, at: now)
+            // The log may be the only way to the state of a backup that has not passed its trial.
+            let trusted = backups.filter { $0.saved.trial != .notPassed || $0.saved.kind == .extra }
+            return log.unneeded(
+                from: backups.map(\.index).min(), keeping: bytes, before: trusted.map(\.index).max() ?? .zero, at: now)
         }
     }
 }

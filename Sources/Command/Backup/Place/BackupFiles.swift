@@ -16,8 +16,20 @@ protocol BackupFiles: Sendable, CustomStringConvertible {
     func delete(_ path: String) async throws
 }
 
+/// Backups are not encrypted, so this writes nothing to a bucket that strangers can read.
 struct BackupBucket: BackupFiles {
+    /// A bucket's policy may open only some of its folders.
+    private static let probes = ["starling-probe.txt", "pictures/probe.txt", "copied-log/probe.txt"]
+
     let files: BucketFiles
+    let privacy: BucketPrivacy
+
+    init(files: BucketFiles) {
+        self.files = files
+        let text = Array("Starling reads this file without a key, to check that the bucket is private.\n".utf8)
+        privacy = BucketPrivacy(of: files, probes: Self.probes, content: text)
+    }
+
     var description: String { "\(files.bucket.url)" }
 
     func paths(_ prefix: String, after path: String) async throws -> [String] {
@@ -26,6 +38,9 @@ struct BackupBucket: BackupFiles {
 
     func topFiles() async throws -> [String: Int] { try await files.list("starling-") }
     func content(of path: String, upTo count: Int?) async throws -> [UInt8]? { try await files.get(path, upTo: count) }
-    func save(_ content: [UInt8], as path: String) async throws { try await files.put(path, content) }
+    func save(_ content: [UInt8], as path: String) async throws {
+        try await privacy.require()
+        try await files.put(path, content)
+    }
     func delete(_ path: String) async throws { try await files.delete(path) }
 }

@@ -58,6 +58,13 @@ struct BackupFolder: BackupFiles {
         }
     }
 
+    /// Throws unless a server on the same disk could go on after so many bytes are written. It blocks.
+    func requireRoom(for bytes: Int) throws {
+        let needed = UInt64(bytes) + 2 * LogOptions().freeBytesKept
+        guard try files.freeBytes(at: path) < needed else { return }
+        throw CLIError(.failed, "its disk has less than \(needed >> 20) MiB free")
+    }
+
     // MARK: - Files
 
     private func names(in folder: String) throws -> [String] {
@@ -84,10 +91,7 @@ struct BackupFolder: BackupFiles {
             let folder = UserDirectories.parent("\(path)/\(file)")
             if file.hasPrefix("pictures/") { try files.createDirectory(folder) }
             // The folder may be on the disk of the server's own log, which must be able to grow.
-            let needed = UInt64(content.count) + 2 * LogOptions().freeBytesKept
-            guard try !file.hasPrefix("copied-log/") || files.freeBytes(at: folder) >= needed else {
-                throw CLIError(.failed, "its disk has less than \(needed >> 20) MiB free")
-            }
+            if file.hasPrefix("copied-log/") { try requireRoom(for: content.count) }
             // Two servers may write the same file at once.
             let temporary = "\(path)/\(file).\(UInt64.random(in: 0 ... .max)).tmp"
             defer { unlink(temporary) }
@@ -107,7 +111,7 @@ struct BackupFolder: BackupFiles {
 
     /// Removes what crashes left. Another server may still write a younger file.
     func removeUnfinished() async throws {
-        for prefix in ["starling-", "pictures/", "copied-log/"] {
+        for prefix in ["starling-", BackupPlace.planPrefix, "pictures/", "copied-log/"] {
             for file in try await paths(prefix, after: "") where file.hasSuffix(".tmp") {
                 if await modified(file) + .days(1) < WallTime(seconds: UInt64(time(nil))) { try await delete(file) }
             }

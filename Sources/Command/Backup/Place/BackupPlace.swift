@@ -14,6 +14,7 @@ struct BackupPlace: Sendable, CustomStringConvertible {
     private static let partBytes = 16 << 20
     fileprivate static let (logPrefix, formerLogPrefix) = ("copied-log/", "log-")
     private static let (picturePrefix, formerPicturePrefix) = ("pictures/", "picture-")
+    private static let firstLineOfList = "This backup was made after these:"
 
     let files: any BackupFiles
     var folder: BackupFolder? { files as? BackupFolder }
@@ -24,14 +25,17 @@ struct BackupPlace: Sendable, CustomStringConvertible {
 
     /// Whether a file at the top is known to be no backup.
     static func isOtherFile(_ name: String) -> Bool {
-        name.hasPrefix("latest-state-") || LogFile(path: name) != nil || picture(at: name) != nil
+        name.hasPrefix("latest-state-") || name.hasPrefix(planPrefix) || LogFile(path: name) != nil
+            || picture(at: name) != nil
     }
 
     // MARK: - Backups
 
     /// The name of the server's backup that a file is, or belongs to.
     static func serverBackup(ofFile file: String) -> String? {
-        let name = file.wholeMatch(of: #/(.+)\.(?:index|\d{4})/#).map { String($0.1) } ?? file
+        let ending = file.split(separator: ".").last ?? ""
+        let isPart = ["index", "earlier", "passed"].contains(ending) || ending.count == 4 && UInt(ending) != nil
+        let name = isPart ? String(file.dropLast(ending.count + 1)) : file
         return SavedBackup.time(ofName: name) == nil ? nil : name
     }
 
@@ -49,10 +53,38 @@ struct BackupPlace: Sendable, CustomStringConvertible {
             else { continue }
             var time = SavedBackup.time(ofName: name)
             if time == nil { time = await folder?.modified(name) }
-            let byteCount = parts.filter { $0 != name + ".index" }.reduce(0) { $0 + (sizes[$1] ?? 0) }
-            if let time { found.append(SavedBackup(name: name, time: time, byteCount: byteCount)) }
+            let byteCount = parts.filter { $0 == name || $0.last?.isNumber == true }.reduce(0) { $0 + (sizes[$1] ?? 0) }
+            let trial: SavedBackup.Trial =
+                parts.contains(name + ".passed") ? .passed : parts.contains(name + ".earlier") ? .notPassed : .unknown
+            if let time { found.append(SavedBackup(name: name, time: time, byteCount: byteCount, trial: trial)) }
         }
         return found.sorted { ($0.time, $0.name) < ($1.time, $1.name) }
+    }
+
+    /// Writes the files that describe a backup, which come before it.
+    func begin(_ name: String, _ index: BackupIndex) async throws {
+        let list = ([Self.firstLineOfList] + (try await BackupCatalog(of: self).ids)).joined(separator: "\n") + "\n"
+        // A bucket has no lock. And a backup must not get the trial of a deleted one with the same name.
+        guard try await files.paths(name, after: "").isEmpty else {
+            throw Failure(.busy, "\(name) exists already: another site may be writing backups to the same place")
+        }
+        do {
+            try await files.save(index.bytes, as: name + ".index")
+            try await files.save(Array(list.utf8), as: name + ".earlier")
+        } catch {
+            try? await delete(name)
+            throw error
+        }
+    }
+
+    /// The ids of the backups that were here when another one was begun.
+    func backups(before name: String) async throws -> Set<String> {
+        let list = try await files.content(of: name + ".earlier", upTo: nil) ?? []
+        return Set(String(decoding: list, as: UTF8.self).split(separator: "\n").dropFirst().map(String.init))
+    }
+
+    func notePassedTrial(of name: String) async throws {
+        try await files.save(Array("This backup has passed its trial restore.\n".utf8), as: name + ".passed")
     }
 
     /// Copies a snapshot file here. The backup gets its name once it is complete, and was read back without errors.
@@ -61,12 +93,8 @@ struct BackupPlace: Sendable, CustomStringConvertible {
         let size = Int(try file.size())
         let parts = folder == nil ? (size + Self.partBytes - 1) / Self.partBytes : 1
         let index = BackupIndex(parts: parts, byteCount: size, history: backup.history, pictures: backup.pictures)
-        // A bucket has no lock.
-        guard try await files.content(of: name + ".index", upTo: 1) == nil else {
-            throw Failure(.busy, "\(name) exists already: another site may be writing backups to the same place")
-        }
+        try await begin(name, index)
         do {
-            try await files.save(index.bytes, as: name + ".index")
             if let folder {
                 return try await blocking { () throws in
                     try BackupFile("\(folder.path)/\(name)", isShared: true).copy(backup.file)
@@ -247,13 +275,18 @@ struct BackupPlace: Sendable, CustomStringConvertible {
         }
     }
 
-    /// A locked bucket refuses this. That is not reported here, and the next rotation tries again.
-    func delete(_ list: [LogFile]) async {
-        await withTaskGroup(of: Void.self) { group in
+    /// - Throws: the first refusal, once all other files are deleted.
+    func delete(_ list: [LogFile]) async throws {
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            var refusal: (any Error)?
             for (number, file) in list.enumerated() where !Task.isCancelled {
-                if number >= 16 { await group.next() }
-                group.addTask { try? await files.delete(file.path) }
+                if number >= 16, case .failure(let error)? = await group.nextResult() { refusal = refusal ?? error }
+                group.addTask { try await files.delete(file.path) }
             }
+            while let result = await group.nextResult() {
+                if case .failure(let error) = result { refusal = refusal ?? error }
+            }
+            if let refusal { throw refusal }
         }
     }
 

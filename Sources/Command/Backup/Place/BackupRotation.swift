@@ -1,77 +1,111 @@
 import Blobs
 import Foundation
 import Microblog
+import PluralNouns
 
-/// Deletes a site's old backups in one place, with the pictures and the log that only these need.
+/// Deletes a site's replaced backups in one place, with the pictures and the log that only these need. `RetainedBackup` has the rule.
 ///
 /// It deletes only backups that servers of this site have made. People may have added their own, and other sites may use the same place.
 struct BackupRotation {
     let place: BackupPlace
     let history: SiteHistory
-    let retention: Retention
+    let plan: BackupPlan
     /// The cluster from which a restore took the site. Releases before 0.5.0 copied no log that would tell.
     var formerCluster: String?
-    /// A backup that was just written and read back. Without one, the newest is read again before any other goes.
-    var fresh: String?
-    /// Whether another place has a sound backup, so that none needs to stay here.
-    var isSuperseded = false
-    /// A path for a temporary file.
-    let scratch: String
+    /// The place that the settings name, if `place` is a former folder. Its backups then replace those here.
+    var successor: BackupPlace?
 
-    /// - Returns: why some backups cannot be read, and whether the site has any left here.
-    /// - Throws: if something stays that should go. All else is deleted even so, because a bucket may lock single files for some time.
-    func run(at now: WallTime) async throws -> (damaged: [String: String], hasBackups: Bool) {
-        var problem: (any Error)?
-        var (sound, count, hasExtra): ([String: Set<BlobID>], Int, Bool) = ([:], 0, false)
-        var hasSound = isSuperseded
-        var kept: [SavedBackup] = []
-        let (backups, clusters) = own(in: try await BackupCatalog(of: place))
-        // A wrong clock may have dated other backups later than the fresh one.
-        for (old, counts) in backups.sorted(by: { $0.0.name == fresh || $1.0.name != fresh && $0.0.time > $1.0.time }) {
-            let isReplaced =
-                counts && (count >= retention.count || old.isExtra && hasExtra && old.time >= history.began)
-            if hasSound, isReplaced || old.time < retention.oldest {
-                do { try await place.delete(old.name) } catch { problem = problem ?? error }
+    /// A file that cannot be deleted does not keep the others, because a bucket may lock single files for some time.
+    func run(at now: WallTime) async throws -> RotationResult {
+        let before = try await BackupCatalog(of: place)
+        let all = await own(in: before, of: place)
+        var later: [RetainedBackup] = []
+        if let successor {
+            let found = await own(in: try await BackupCatalog(of: successor), of: successor)
+            let known = Set(all.map(\.id))
+            later = await sound(found.filter { !known.contains($0.id) }, in: successor).backups
+        }
+        // Only backups that stay, and that can be read now, replace others.
+        let (staying, pictures) = await sound(
+            all.filter { !$0.isReplaced(by: all + later, nights: plan.kept) }, in: place)
+        later += staying
+        var (kept, refusal): ([RetainedBackup], (any Error)?) = ([], nil)
+        for old in all {
+            guard old.isReplaced(by: later, nights: plan.kept) else {
+                kept.append(old)
                 continue
             }
-            kept.append(old)
-            // A backup goes only if enough newer ones were read without an error just now.
-            sound[old.name] =
-                hasSound || old.name == fresh
-                ? try? await place.pictures(neededBy: old.name) : try? await read(old.name)
-            guard sound[old.name] != nil, counts else { continue }
-            (hasSound, hasExtra, count) = (true, hasExtra || old.isExtra, count + (old.isExtra ? 0 : 1))
+            do { try await place.delete(old.saved.name) } catch { refusal = refusal ?? error }
         }
         let catalog = try await BackupCatalog(of: place)
         let present = catalog.items.filter { $0.mayBelong(to: history) }
-        await place.delete(catalog.unneededLog(beside: history, present, keeping: LogCopier.Limits().bytes, at: now))
-        try await deleteLeftovers(of: clusters, before: kept.map(\.time).min() ?? now, at: now)
-        let damaged = try await place.deleteUnusedPictures(knowing: sound).damaged
-        if let problem { throw problem }
-        return (damaged, !kept.isEmpty)
+        let log = catalog.unneededLog(beside: history, present, keeping: LogCopier.Limits().bytes, at: now)
+        do { try await place.delete(log) } catch { refusal = refusal ?? error }
+        let oldest = kept.map(\.saved.time).min() ?? now
+        do { try await deleteLeftovers(of: clusters(in: before), before: oldest, at: now) } catch {
+            refusal = refusal ?? error
+        }
+        var result = RotationResult()
+        do { result.damaged = try await place.deleteUnusedPictures(knowing: pictures).damaged } catch {
+            refusal = refusal ?? error
+        }
+        try Task.checkCancellation()
+        result.hasBackups = !kept.isEmpty
+        result.keptReason =
+            refusal.map { "a file cannot be deleted: \($0)" }
+            ?? catalog.failure.map { "a backup cannot be read: \($0)" } ?? delay(of: kept, beside: later, at: now)
+        return result
     }
 
-    private func read(_ name: String) async throws -> Set<BlobID> {
-        defer { unlink(scratch) }
-        return try await place.contents(of: name, orCopyAt: scratch).pictures
+    /// - Returns: those of the backups that can be read, and the pictures that each of them needs.
+    private func sound(
+        _ backups: [RetainedBackup], in place: BackupPlace
+    ) async -> (backups: [RetainedBackup], pictures: [String: Set<BlobID>]) {
+        var pictures: [String: Set<BlobID>] = [:]
+        for backup in backups where backup.item != nil {
+            pictures[backup.saved.name] = try? await place.pictures(neededBy: backup.saved.name)
+        }
+        return (backups.filter { pictures[$0.saved.name] != nil }, pictures)
     }
 
-    /// - Returns: the site's backups, and its clusters. A backup that another copy of the site has made since this history began does not count
-    ///   among the kept ones, and goes only by its age.
-    private func own(in catalog: BackupCatalog) -> (backups: [(SavedBackup, counts: Bool)], clusters: Set<String>) {
+    /// Says why the first backup is older than the manual promises; nil if it is not.
+    private func delay(of kept: [RetainedBackup], beside later: [RetainedBackup], at now: WallTime) -> String? {
+        // Without nightly backups, those by hand are meant to stay.
+        let dated = kept.filter { $0.saved.time <= now && (plan.isNightly || $0.saved.kind != .byHand) }
+        let first = dated.filter { !dated.contains(where: $0.isLater) }.min { $0.saved.time < $1.saved.time }
+        guard let first,
+            case let days = BackupPlan.numberOfNight(before: now) - BackupPlan.numberOfNight(before: first.saved.time),
+            days > plan.kept
+        else { return nil }
+        let nights = first.missingNights(among: later, of: plan.kept)
+        let end =
+            plan.isNightly
+            ? "It stays for \(nights, "more night") with a passed trial"
+            : "Only nightly backups replace it: switch them on, or delete it"
+        return "\(first.saved.name) is \(days) days old. \(end)"
+    }
+
+    private func clusters(in catalog: BackupCatalog) -> Set<String> {
         let logs = catalog.logs.map(\.history).filter { $0.site == history.site }
-        let clusters = Set(logs.map(\.cluster) + [history.site, history.cluster] + [formerCluster].compactMap(\.self))
-        let found = catalog.items.compactMap { item -> (SavedBackup, counts: Bool)? in
+        return Set(logs.map(\.cluster) + [history.site, history.cluster] + [formerCluster].compactMap(\.self))
+    }
+
+    /// The backups that the site's servers have made. A backup with a damaged header names no site, and nobody can use it, so it goes in its turn.
+    private func own(in catalog: BackupCatalog, of place: BackupPlace) async -> [RetainedBackup] {
+        let clusters = clusters(in: catalog)
+        var found = catalog.damaged.map { RetainedBackup($0) }
+        for item in catalog.items {
             let isOfSite = item.recorded.map {
                 $0.site == history.site && [history.founded, .epoch].contains($0.founded)
             }
-            guard isOfSite ?? clusters.contains(item.cluster) else { return nil }
-            let isPresent = item.recorded.map { $0.began == history.began } ?? (item.cluster == history.cluster)
-            return (item.saved, isPresent || item.saved.time < history.began)
+            guard isOfSite ?? clusters.contains(item.cluster) else { continue }
+            // A list that cannot be read only delays deletions.
+            let earlier = item.saved.trial == .unknown ? nil : try? await place.backups(before: item.saved.name)
+            found.append(
+                RetainedBackup(
+                    item.saved, item: item, history: catalog.history(of: item), earlier: earlier ?? []))
         }
-        // Nobody can use a damaged backup, so it goes in its turn.
-        let all = found + catalog.damaged.map { ($0, counts: true) }
-        return (all.filter { SavedBackup.time(ofName: $0.0.name) != nil }, clusters)
+        return found.filter { $0.saved.kind != nil }
     }
 
     private func deleteLeftovers(of clusters: Set<String>, before oldest: WallTime, at now: WallTime) async throws {

@@ -95,6 +95,7 @@ struct BackupSetup {
         } catch {
             throw error as? CLIError ?? CLIError(.failed, "\(place.name) cannot be read. \(error)")
         }
+        do { try await place.requirePrivate() } catch { throw CLIError(.failed, "\(place.name) is refused. \(error)") }
     }
 
     /// The lines that the admin reads before confirming.

@@ -1,4 +1,5 @@
 import Foundation
+import ObjectStorage
 
 /// The folder or bucket for a server's backups, as its settings name it.
 struct PlaceChoice: Equatable {
@@ -54,11 +55,18 @@ struct PlaceChoice: Equatable {
 
     /// Whether the place has any backup.
     /// - Throws: if a bucket's address or key is wrong, or if the place cannot be read.
-    func hasBackups() async throws -> Bool {
+    func hasBackups() async throws -> Bool { try await !opened().backups().isEmpty }
+
+    /// Throws if the place is a bucket that strangers can read.
+    func requirePrivate() async throws {
+        try await (opened().files as? BackupBucket)?.privacy.requireNow(leavesProbes: false)
+    }
+
+    private func opened() throws -> BackupPlace {
         var named = values.mapValues { SettingValue(text: $0, source: .flag) }
         if named[.objectStoreRegion] == nil, let region = Setting.objectStoreRegion.standard {
             named[.objectStoreRegion] = SettingValue(text: region, source: .standard)
         }
-        return try await !ServePlan.backups(Settings(named, from: ""), "").place.backups().isEmpty
+        return try ServePlan.backups(Settings(named, from: ""), "").place
     }
 }

@@ -6,23 +6,28 @@ import TupleSpace
 package struct BackupPlan: Equatable, Sendable {
     static let layout = RecordLayout<MapColumn>(
         "backup plan", in: BlogSpaces.settings, limits: .servers(.large, .one), onAccountDeletion: .unaffected,
-        afterRestore: .fromBackup)
+        afterRestore: .fromLatestState)
 
     package static let retentionRange = 2...60
 
     package var isNightly: Bool
-    /// The number of backups that stay. Older ones are deleted.
+    /// A backup goes once so many later nights have passed their trial.
     package var kept: Int
+    /// Rises with each change. If a place has recorded a higher one, the site has gone back.
+    package var revision: Int
 
-    package init(isNightly: Bool, kept: Int = 7) {
-        self.isNightly = isNightly
-        self.kept = kept
+    package init(isNightly: Bool, kept: Int = 7, revision: Int = 0) {
+        (self.isNightly, self.kept, self.revision) = (isNightly, kept, revision)
     }
 
     package static let template = layout.template(last: .map)
 
     package var fields: [Value] {
-        Self.layout.fields(map: .map(["nightly": .bool(isNightly), "kept": .unsigned(UInt64(kept))]))
+        Self.layout.fields(
+            map: .map([
+                "nightly": .bool(isNightly), "kept": .unsigned(UInt64(kept)),
+                "revision": revision == 0 ? nil : .unsigned(UInt64(revision)),
+            ]))
     }
 
     package init?(_ fields: [Value]) {
@@ -31,7 +36,18 @@ package struct BackupPlan: Equatable, Sendable {
         else {
             return nil
         }
-        self.init(isNightly: entries["nightly"] == .bool(true), kept: kept)
+        let revision = entries["revision"]?.int.flatMap { UInt32(exactly: $0) } ?? 0
+        self.init(isNightly: entries["nightly"] == .bool(true), kept: kept, revision: Int(revision))
+    }
+
+    /// The plan of a site that has gone back to this plan from another one. It keeps as much as either of them.
+    /// - Returns: nil if the site has not gone back, because the other plan is the same or an earlier one.
+    package func afterGoingBack(from other: BackupPlan) -> BackupPlan? {
+        guard other.revision >= revision, other != self else { return nil }
+        var longer = other
+        (longer.isNightly, longer.kept) = (isNightly || other.isNightly, max(kept, other.kept))
+        if longer != other { longer.revision += 1 }
+        return longer
     }
 
     // MARK: - Times
@@ -44,6 +60,11 @@ package struct BackupPlan: Equatable, Sendable {
         let local = Int64(now.seconds) + Int64(secondsEast) - 3 * hour
         let night = local - local % day + 3 * hour - Int64(secondsEast)
         return WallTime(seconds: UInt64(max(0, night)))
+    }
+
+    /// The number of the last night, by this machine's time zone. A change to summer time begins no night.
+    package static func numberOfNight(before time: WallTime) -> Int64 {
+        (Int64(time.seconds) + Int64(secondsEast(at: time)) - 3 * hour) / day
     }
 
     /// This machine's difference from UTC at this time.

@@ -33,6 +33,11 @@ package struct PlaceRecord: Equatable, Sendable {
     package var backupError: String?
     package var logError: String?
     package var trialError: String?
+    /// Why backups stay longer than planned: in the place, and in the former folders.
+    package var keptReason: String?
+    package var formerReason: String?
+    /// Whether strangers can read the bucket.
+    package var isPublic = false
 
     package init(server: String, owner: String, place: String) {
         (self.server, self.owner, self.place) = (server, owner, place)
@@ -56,7 +61,8 @@ package struct PlaceRecord: Equatable, Sendable {
         (time, tried) = (map["time"]?.time ?? .epoch, map["tried"]?.time ?? .epoch)
         (unfinished, trialBase) = (map["unfinished"]?.text, map["base"]?.text)
         (backupError, logError) = (map["backup error"]?.text, map["log error"]?.text)
-        trialError = map["trial error"]?.text
+        (trialError, isPublic) = (map["trial error"]?.text, map["public"] == .bool(true))
+        (keptReason, formerReason) = (map["kept"]?.text, map["former kept"]?.text)
     }
 
     package var fields: [Value] {
@@ -67,7 +73,8 @@ package struct PlaceRecord: Equatable, Sendable {
             "former": .list(formerFolders.map(Value.string)), "same disk": .bool(isOnDataDisk), "newest": text(newest),
             "time": .time(time), "emptied": .bool(isEmptied), "unfinished": text(unfinished), "base": text(trialBase),
             "tried": .time(tried), "backup error": error(backupError), "log error": error(logError),
-            "trial error": error(trialError),
+            "trial error": error(trialError), "kept": error(keptReason), "former kept": error(formerReason),
+            "public": isPublic ? .bool(true) : nil,
         ])
         return Self.layout.fields { $0 == .server ? .string(server) : map }
     }

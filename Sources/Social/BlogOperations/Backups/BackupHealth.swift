@@ -12,18 +12,25 @@ package struct BackupHealth: Sendable {
     package let plan: BackupPlan
     package internal(set) var facts = SiteFacts.Backups()
 
+    static let publicBucket =
+        "strangers can read this bucket without a key, and backups contain private messages and password hashes. "
+        + "Make it private at its provider. If it has backups already, treat that as a break-in"
+
     /// - Parameter saved: the last backup that somebody saved by hand, or that a server of an earlier release made.
     init(places: [PlaceRecord], saved: Backup?, hasLostSaved: Bool, plan: BackupPlan) {
         let byHand = saved?.place == nil || places.isEmpty ? saved : nil
         (self.places, self.plan) = (places, plan)
         last = (places.compactMap(\.backup) + [byHand].compactMap(\.self)).max { $0.time < $1.time }
         isLost = last == nil && (hasLostSaved || places.contains(where: \.isEmptied))
-        func errors(_ error: KeyPath<PlaceRecord, String?>) -> String? {
-            let all = places.compactMap { at in at[keyPath: error].map { "server \(at.server), \(at.place): \($0)" } }
+        func errors(_ error: (PlaceRecord) -> String?) -> String? {
+            let all = places.compactMap { at in error(at).map { "server \(at.server), \(at.place): \($0)" } }
             return all.isEmpty ? nil : all.joined(separator: "; ")
         }
-        (facts.backupError, facts.logCopyError) = (errors(\.backupError), errors(\.logError))
-        facts.trialError = errors(\.trialError)
+        facts.openBucket = errors { $0.isPublic ? Self.publicBucket : nil }
+        facts.backupError = errors { $0.isPublic ? nil : $0.backupError }
+        facts.logCopyError = errors { $0.isPublic ? nil : $0.logError }
+        facts.trialError = errors { $0.trialError }
+        facts.keptLonger = errors { $0.keptReason ?? $0.formerReason }
     }
 
     /// When a trial restore last succeeded at any server; nil if none has.

@@ -19,6 +19,8 @@ package final class BackupMaker: BlogService {
         var damaged: [String: String] = [:]
         /// The night in which the former folders were last rotated.
         var tidied = WallTime.epoch
+        /// The plan that was last compared with the place's.
+        var compared: (history: SiteHistory, plan: BackupPlan)?
     }
 
     /// If a server dies during a backup to a bucket, another one can make it after this time.
@@ -57,7 +59,7 @@ package final class BackupMaker: BlogService {
         guard enter() else { throw BlogError(.conflict, "A backup is being made already.") }
         Task {
             defer { leave() }
-            await log.attempt(to: "make a backup") { try await make(.nightly, at: clock.now, history, beyond: nil) }
+            await log.attempt(to: "make a backup") { try await make(.byHand, at: clock.now, history, beyond: nil) }
         }
     }
 
@@ -68,7 +70,8 @@ package final class BackupMaker: BlogService {
     func look(_ now: WallTime) async throws {
         guard !isWorking, let place = backups.place, let history = try await backups.openHistory() else { return }
         // A cluster without accounts has no admin who could plan backups.
-        let isNightly = try await backups.plan().isNightly && index.read { !$0.accounts.isEmpty }
+        let plan = try await backups.plan()
+        let isNightly = plan.isNightly && index.read { !$0.accounts.isEmpty }
         let survey: PlaceSurvey
         do {
             survey = try await place.survey(history, upTo: store.searchPause, within: backups.timeout)
@@ -77,6 +80,8 @@ package final class BackupMaker: BlogService {
             try await place.update(history) { if isNightly, $0.time < night { $0.backupError = "\(error)" } }
             throw error
         }
+        guard !survey.isPublic else { return }
+        if survey.isInUse { await compare(plan, history) }
         let record = try await place.update(history)
         // A later history needs a first backup. But operators who save backups by hand may want none here.
         let begins = survey.backups.isEmpty && history.began > .epoch && (isNightly || store.isNamed || survey.isInUse)
@@ -107,11 +112,21 @@ package final class BackupMaker: BlogService {
         }
     }
 
+    /// Compares the plan with the place's after each change. Each rotation does so again, so a failure here is harmless.
+    private func compare(_ plan: BackupPlan, _ history: SiteHistory) async {
+        let last = state.withLock { exchange(&$0.compared, with: (history, plan)) }
+        guard last?.history != history || last?.plan != plan else { return }
+        _ = await log.attempt(to: "compare the plan with the backups") {
+            try await backups.planAgreedWithPlace(in: history)
+        }
+    }
+
     private func make(
-        _ kind: BackupSchedule.Kind, at now: WallTime, _ history: SiteHistory, beyond known: [SavedBackup]?
+        _ kind: SavedBackup.Kind, at now: WallTime, _ history: SiteHistory, beyond known: [SavedBackup]?
     ) async throws {
         guard let place = backups.place else { return }
-        let name = SavedBackup.name(at: now, isExtra: kind == .extra)
+        let name = SavedBackup.name(at: now, kind)
+        await place.noteMaking(name)
         do {
             let base = try await store.make(name, in: history, unlessBeyond: known)
             logCopy.noteBackup()
@@ -119,7 +134,7 @@ package final class BackupMaker: BlogService {
             if known != nil { state.withLock { $0.schedule.note(kind, at: now) } }
             try await place.update(history) { record in
                 (record.backupError, record.mountPoint) = (nil, nil)
-                (record.unfinished, record.trialBase) = (name, kind == .nightly ? base : nil)
+                (record.unfinished, record.trialBase) = (name, kind == .extra ? nil : base)
             }
         } catch {
             try Task.checkCancellation()
@@ -130,7 +145,7 @@ package final class BackupMaker: BlogService {
             try await place.update(history) { $0.backupError = "\(error)" }
         }
         await place.surveyAgain(history, within: backups.timeout)
-        // Also after a failure: deleted text must go, and old files may be what fills the disk.
+        // Also after a failure, because an admin may have shortened the plan to make room.
         try await finish(history)
     }
 
@@ -156,36 +171,44 @@ package final class BackupMaker: BlogService {
                 ($0.trialBase, $0.trialError, $0.tried) = (nil, outcome.error, outcome.tried)
             }
         }
-        let retention = try await retention()
+        var keptReason: String?
         do {
-            let damaged = try await store.rotate(history, keeping: retention)
-            state.withLock { $0.damaged = damaged }
+            let result = try await store.rotate(history, by: backups.planAgreedWithPlace(in: history), inFormer: nil)
+            state.withLock { $0.damaged = result.damaged }
+            keptReason = result.keptReason
         } catch {
             try Task.checkCancellation()
-            store.warn("old backups or pictures stay in \(store.place), and the next backup tries again: \(error)")
+            // A place that takes no backup is reported already.
+            keptReason = record.backupError == nil ? "\(error)" : record.keptReason
         }
+        if let keptReason { store.warn("old backups stay in \(store.place): \(keptReason)") }
         await place.surveyAgain(history, within: backups.timeout)
-        try await place.update(history) { $0.unfinished = nil }
+        try await place.update(history) { [keptReason] in ($0.unfinished, $0.keptReason) = (nil, keptReason) }
     }
 
-    /// Backups that admins make now and then do not expire. `TrustedTime` would keep deleted texts for long after an outage. So a clock that jumps
-    /// ahead costs the older backups, but never the last sound one.
-    private func retention() async throws -> Retention {
-        let plan = try await backups.plan()
-        let oldest = plan.isNightly ? clock.certainNow.map { $0 - .days(UInt64(plan.kept)) } : nil
-        return Retention(count: plan.kept, oldest: oldest ?? .epoch)
-    }
-
-    /// Lets the backups in former folders expire, once a night.
+    /// Rotates the former folders, once a night.
     private func tidy(_ record: PlaceRecord, _ history: SiteHistory, _ now: WallTime) async throws {
         let night = BackupSchedule.night(before: now)
-        guard state.withLock({ exchange(&$0.tidied, with: night) }) != night else { return }
+        guard !record.formerFolders.isEmpty, state.withLock({ exchange(&$0.tidied, with: night) }) != night
+        else { return }
+        let plan = try await backups.planAgreedWithPlace(in: history)
+        var (emptied, reasons): ([String], [String]) = ([], [])
         for folder in record.formerFolders {
-            let oldest = try await retention().oldest
-            let isLeft = try await Task { [store] in try await store.rotate(history, before: oldest, inFormer: folder) }
-                .value(within: .seconds(600))
-            guard isLeft == false else { continue }
-            try await backups.place?.update(history) { $0.formerFolders.removeAll { $0 == folder } }
+            let rotation = Task { [store] in try await store.rotate(history, by: plan, inFormer: folder) }
+            let reason: String?
+            switch await rotation.result(within: .seconds(600)) {
+            case .success(let result)?:
+                reason = result.keptReason
+                if !result.hasBackups, reason == nil { emptied.append(folder) }
+            case .failure(let error)?: reason = "\(error)"
+            case nil: reason = "it does not answer"
+            }
+            try Task.checkCancellation()
+            if let reason { reasons.append("in the former folder \(folder), which you may empty yourself: \(reason)") }
+        }
+        try await backups.place?.update(history) { [emptied, reasons] in
+            $0.formerFolders.removeAll(where: emptied.contains)
+            $0.formerReason = reasons.first
         }
     }
 }

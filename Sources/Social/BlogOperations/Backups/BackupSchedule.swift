@@ -2,7 +2,7 @@ import BlogModel
 
 /// Decides when a server makes a backup by itself.
 struct BackupSchedule {
-    enum Kind { case nightly, extra }
+    typealias Kind = SavedBackup.Kind
 
     /// A pause that doubles each time.
     private struct Pace {
@@ -25,7 +25,8 @@ struct BackupSchedule {
     /// keep the server busy.
     private var nightly = Pace(first: .seconds(2), longest: .hours(8))
     private var extra = Pace(first: .seconds(10), longest: .hours(1))
-    private var retry = WallTime.epoch
+    /// The pause after a failure. A clock that is put back ends it.
+    private var retry = WallTime.epoch..<WallTime.epoch
 
     static func night(before now: WallTime) -> WallTime {
         BackupPlan.lastNight(before: now, secondsEast: BackupPlan.secondsEast(at: now))
@@ -39,16 +40,16 @@ struct BackupSchedule {
 
     /// - Parameter turn: see `SiteBackups.turn`; nil if there are no nightly backups.
     func due(at now: WallTime, among backups: [SavedBackup], turn: Int?, wantsExtra: Bool) -> Kind? {
-        guard let turn, !Self.hasTonights(backups, at: now), now >= retry, nightly.allows(now),
+        guard let turn, !Self.hasTonights(backups, at: now), !retry.contains(now), nightly.allows(now),
             now >= Self.night(before: now) + Self.turnLength * UInt64(turn)
         else { return wantsExtra && extra.allows(now) ? .extra : nil }
-        // Several restores in a row must not push the nightly backups out.
+        // A restore is no night.
         return backups.isEmpty && wantsExtra ? (extra.allows(now) ? .extra : nil) : .nightly
     }
 
     /// - Parameter failure: how long to wait after a failure.
     mutating func note(_ kind: Kind, at now: WallTime, failure: TimeSpan? = nil) {
         guard kind == .nightly else { return extra.note(now) }
-        if let failure { retry = now + failure } else { nightly.note(now) }
+        if let failure { retry = now..<now + failure } else { nightly.note(now) }
     }
 }

@@ -97,26 +97,4 @@ package final class BackupService: BlogService {
         ]
         try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps))
     }
-
-    // MARK: - The plan
-
-    package func plan() async throws -> BackupPlan {
-        let found = try await server.read(
-            BackupPlan.template, from: BlogSpaces.settings, timeout: .none, consistency: .local)
-        return found.tuple.flatMap { BackupPlan($0.tuple.fields) } ?? BackupPlan(isNightly: store?.isNamed ?? false)
-    }
-
-    package func set(_ plan: BackupPlan, by user: SignedInUser) async throws {
-        guard BackupPlan.retentionRange.contains(plan.kept) else {
-            let range = BackupPlan.retentionRange
-            throw BlogError(.invalid, "You can keep \(range.lowerBound) to \(range.upperBound) backups.")
-        }
-        try await database.commit(
-            BlogTransaction(
-                for: user, atLeast: .admin,
-                [
-                    .takeIfAny(space: BlogSpaces.settings, .init(BackupPlan.template)),
-                    .write(plan.fields, to: BlogSpaces.settings), .auditEntry("backup plan", user.name, ""),
-                ]))
-    }
 }

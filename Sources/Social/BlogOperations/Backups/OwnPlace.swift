@@ -18,10 +18,14 @@ actor OwnPlace {
     /// A disk that hangs gets no second request.
     private var looking: Task<PlaceSurvey, any Error>?
     private var last: (history: SiteHistory, survey: PlaceSurvey, time: ContinuousClock.Instant)?
+    /// The backup that this server began last.
+    private var making: String?
 
     init(site: SiteService, store: any SiteBackups) { (self.site, self.store) = (site, store) }
 
     static func owner(_ member: String, _ history: SiteHistory) -> String { "\(member) \(history)" }
+
+    func noteMaking(_ name: String) { making = name }
 
     // MARK: - Looking
 
@@ -49,6 +53,7 @@ actor OwnPlace {
         last = (history, survey, .now)
         // A wrong clock may have dated a backup ahead.
         let newest = survey.backups.last { $0.time <= site.clock.now + .hours(1) }
+        let making = making
         try await update(history) { record in
             if let name = record.newest, !survey.backups.contains(where: { $0.name == name }),
                 newest?.time ?? .epoch <= record.time
@@ -58,8 +63,14 @@ actor OwnPlace {
             if let newest, newest.name != record.newest, newest.time >= record.time {
                 record.backupError = nil
                 // The server that has made it reports its trial.
-                if !newest.isExtra, SavedBackup.time(ofName: newest.name) != nil { record.trialError = nil }
+                if newest.kind == .nightly || newest.kind == .byHand { record.trialError = nil }
             }
+            // The same holds for its rotation. This server's own verdict must not vanish during each of its trials.
+            if let newest, newest.kind != nil, newest.name != record.newest, newest.name != making {
+                record.keptReason = nil
+            }
+            if survey.isPublic, !record.isPublic { store.warn("\(store.place): \(BackupHealth.publicBucket)") }
+            record.isPublic = survey.isPublic
             record.isEmptied = newest == nil && (record.isEmptied || record.newest != nil)
             (record.newest, record.time) = (newest?.name, newest?.time ?? .epoch)
             record.isOnDataDisk = survey.isOnDataDisk

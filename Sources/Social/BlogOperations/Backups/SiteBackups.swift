@@ -11,18 +11,21 @@ package struct PlaceSurvey: Equatable, Sendable {
     package var isOnDataDisk = false
     /// The mount point of the folder's disk; nil for a bucket.
     package var mountPoint: String?
+    /// Whether strangers can read the bucket. Nothing is written to such a bucket.
+    package var isPublic = false
 
     package init() {}
 }
 
-/// The backups that stay in a place.
-package struct Retention: Equatable, Sendable {
-    /// Their number, without the extra ones.
-    package var count: Int
-    /// Older ones go, except for the last sound one.
-    package var oldest: WallTime
+/// What a rotation leaves in a place.
+package struct RotationResult: Equatable, Sendable {
+    package var hasBackups = false
+    /// Why backups or their files stay longer than planned; nil if none do.
+    package var keptReason: String?
+    /// Why some backups cannot be read, by their names.
+    package var damaged: [String: String] = [:]
 
-    package init(count: Int, oldest: WallTime = .epoch) { (self.count, self.oldest) = (count, oldest) }
+    package init() {}
 }
 
 /// The folder or bucket in which a server keeps its backups. The program provides it.
@@ -53,15 +56,15 @@ package protocol SiteBackups: SiteRestores {
     /// - Returns: the backup from which the copied log should lead to the new one, which is the new one if there is no such log. Nil if no
     ///   backup was made.
     func make(_ name: String, in history: SiteHistory, unlessBeyond known: [SavedBackup]?) async throws -> String?
-    /// Restores a backup on trial, replays the log until another, and reads pictures.
+    /// Restores a backup on trial, replays the log until another, and reads pictures. The place records a success.
     /// - Throws: what is damaged or differs.
     func tryRestore(of base: String, until backup: String) async throws
-    /// Deletes old backups, and the pictures and the log that only these need.
-    /// - Returns: why some backups cannot be read, by their names.
-    func rotate(_ history: SiteHistory, keeping retention: Retention) async throws -> [String: String]
-    /// The same for a folder that the settings no longer name, whose last backup goes, too.
-    /// - Returns: whether backups are left there.
-    func rotate(_ history: SiteHistory, before oldest: WallTime, inFormer folder: String) async throws -> Bool
+    /// Deletes the backups that later ones have replaced, and the pictures and the log that only these need.
+    /// - Parameter former: a folder that the settings no longer name, to rotate that instead of the place.
+    func rotate(_ history: SiteHistory, by plan: BackupPlan, inFormer former: String?) async throws -> RotationResult
+    /// The newest plan that the place has recorded for the site.
+    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan?
+    func record(_ plan: BackupPlan, of history: SiteHistory) async throws
 
     /// Copies the new entries of the log beside the backups, with their pictures.
     /// - Parameters:

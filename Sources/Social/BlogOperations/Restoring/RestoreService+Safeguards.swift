@@ -6,7 +6,7 @@ import BlogStore
 import Federation
 import TupleSpace
 
-/// Carries the rules for visitors, for sign-up, for programs' spaces and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
+/// Carries the rules for visitors, for sign-up, for programs' spaces and against spam, the staff's need for a second factor, the subscriptions to blocklists and the plan of the backups across a restore.
 extension RestoreService {
     private static let blocklistKind = "blocklist"
     private static let closedToMembers: [Value] = [.string("spaces of programs"), .string("closed")]
@@ -15,7 +15,8 @@ extension RestoreService {
         let signUp = SignUpSetting.layout.fields(choice: .string(try await accounts.signUpRule().rawValue))
         let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
         let programs = try await ProgramAccess(database: database).isClosed() ? Self.closedToMembers : nil
-        let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil, programs]
+        let plan = try await backups.chosenPlan(.local)?.fields
+        let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil, programs, plan]
             .compactMap { $0 }
         let lists = try await subscriptions()?.all ?? []
         return settings + lists.map { [Value.string(Self.blocklistKind), .string($0.address)] }
@@ -35,6 +36,10 @@ extension RestoreService {
     func repeatSafeguards(of later: LatestState, beside now: LatestState, _ writer: RestoreWriter) async throws {
         for fields in later.safeguards where !now.safeguards.contains(fields) {
             guard let kind = fields.first else { continue }
+            if let plan = BackupPlan(fields) {
+                try await writer.write(kind.text ?? "", of: nil, restricts: false) { try await backups.keepPlan(plan) }
+                continue
+            }
             guard fields != Self.closedToMembers else {
                 try await writer.write(kind.text ?? "", of: nil) { try await ProgramAccess(database: database).close() }
                 continue

@@ -56,9 +56,11 @@ struct BackupPages: PageArea {
             problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: health.last,
             failure: facts.backupError, logFailure: facts.logCopyError, trialFailure: facts.trialError,
             isWorking: maker?.isWorking == true, risk: Self.risk(await cluster.snapshot(), say))
-        view.copiesLog = logCopy?.isCurrent == true && view.logFailure == nil
+        view.copiesLog = logCopy?.isCurrent == true && view.logFailure == nil && facts.openBucket == nil
         view.tried = health.tried.map { Decision.text(ofTime: $0) }
-        view.isDegraded = age.isOld || facts.backupError ?? facts.logCopyError ?? facts.trialError != nil
+        (view.keptReason, view.refusal) = (facts.keptLonger, facts.openBucket)
+        let failures = [facts.backupError, facts.logCopyError, facts.trialError, facts.openBucket]
+        view.isDegraded = age.isOld || failures.contains { $0 != nil }
         (view.isLost, view.isByHand) = (health.isLost, health.last.map { $0.place == nil } ?? false)
         (view.isRolledBack, view.mayAcceptDisk) = (facts.isRolledBack, facts.isOnSameDisk)
         view.others = health.places.filter { $0.server != service.store?.serverName }.map {
@@ -226,6 +228,7 @@ struct BackupsView: FramedView {
         var size: String
         /// Why the backup cannot be read; nil if it can, or was not read since this server's start.
         var damage: String?
+        var hasPassed: Bool
 
         init(_ backup: SavedBackup, damage: String?, _ now: WallTime, _ say: Language) {
             name = backup.name
@@ -234,6 +237,7 @@ struct BackupsView: FramedView {
             relative = say.time(backup.time, now: now)
             size = say("\(say.number((backup.byteCount + 999_999) / 1_000_000)) MB")
             self.damage = damage
+            hasPassed = backup.trial == .passed
         }
     }
 
@@ -293,6 +297,9 @@ struct BackupsView: FramedView {
     /// Why the last trial restore failed, and when one last succeeded.
     var trialFailure: String?
     var tried: String?
+    /// Why backups stay longer than planned, and why a bucket is refused.
+    var keptReason: String?
+    var refusal: String?
     var copiesLog = false
     var isDegraded = false
     /// Says until when a recent restore knows the site.

@@ -7,9 +7,11 @@ from pathlib import Path
 
 from disk import Effect
 from servers import wait_until
+from servers.bucket import MockBucket
 
 from ..actions import accept_risk, back_up, begin_backup, last_trial, post_picture, write
 from ..alarms import Alarms, require
+from ..machine import REAL_SPACE
 from ..scene import scene
 from ..site import Site
 
@@ -21,6 +23,18 @@ def open_with_folder(site: Site) -> Path:
     site.open("--backups", backups := site.folder / "backups")
     wait_until(lambda: last_trial(site), "the first trial restore succeeds", pause=1)
     return backups
+
+
+def open_with_bucket(site: Site) -> MockBucket:
+    bucket, key = site.enter_context(MockBucket()), site.folder / "bucket.key"
+    key.write_text("club:made-up")
+    site.open("--backup-store", bucket.url, "--object-store-key-file", key)
+    wait_until(lambda: last_trial(site), "the first trial restore succeeds", pause=1)
+    return bucket
+
+
+def keep_two_nights(site: Site) -> None:
+    site.admin.fill_in("/admin/backups", "/admin/backups/plan", kept="2")
 
 
 def write_and_copy(site: Site, backups: Path) -> list[Path]:
@@ -80,6 +94,23 @@ def failed_copy_of_log(site: Site, alarms: Alarms) -> None:
         files.release()
 
 
+@scene("backup-failed", lapse=10)
+def backup_on_full_disk(site: Site, alarms: Alarms) -> None:
+    """The backup leaves the last room to the site. The disk is nearly full only for seconds, so nobody is told of that."""
+    site.open()
+    machine = site.machines["a"]
+    with alarms.fault("backup-failed"):
+        machine.leave_free(100)
+        begin_backup(site)
+        wait_until(lambda: alarms.listed("backup-failed"), "the backup is refused")
+        require(write(site), "a write was refused")
+        machine.leave_free(REAL_SPACE)
+    site.admin.open("/admin/backups")
+    site.admin.expect("its disk has less than")
+    with alarms.repair():
+        back_up(site)
+
+
 @scene("backup-old")
 def no_backup(site: Site, alarms: Alarms) -> None:
     """A new site needs none in its first week."""
@@ -126,6 +157,63 @@ def damaged_picture(site: Site, alarms: Alarms) -> None:
         flip_bit(picture)
         back_up(site)
     require(picture.read_bytes() == content, "the picture is still damaged")
+
+
+@scene("backup-kept")
+def outage(site: Site, alarms: Alarms) -> None:
+    """Five days count as one night. The second good night replaces the first backup."""
+    (first,) = open_with_folder(site).glob("*.snapshot")
+    keep_two_nights(site)
+    with alarms.fault("backup-kept"):
+        site.move_clocks(5 * DAY)
+    site.admin.open("/admin/backups")
+    site.admin.expect(f"{first.name} is")
+    require(first.exists(), "the backup from before the outage is gone")
+    with alarms.repair():
+        site.move_clocks(6 * DAY)
+    require(not first.exists(), "two good nights have not replaced the first backup")
+
+
+@scene("backup-kept")
+def refused_deletions(site: Site, alarms: Alarms) -> None:
+    bucket = open_with_bucket(site)
+    keep_two_nights(site)
+    with alarms.fault("backup-kept"):
+        bucket.refuses_deletions = True
+        # A night may begin among these.
+        for _ in range(4):
+            back_up(site)
+    site.admin.open("/admin/backups")
+    site.admin.expect("a file cannot be deleted")
+    with alarms.repair():
+        bucket.refuses_deletions = False
+        back_up(site)
+
+
+@scene("backup-refused")
+def opened_bucket(site: Site, alarms: Alarms) -> None:
+    """Each server looks at the bucket once a minute, and for the page."""
+    bucket = open_with_bucket(site)
+
+    def look() -> None:
+        for server in reversed(site.servers.values()):
+            site.admin.server = server
+            site.admin.open("/admin/backups")
+
+    def is_copied() -> bool:
+        return any(b"for members only" in content for content, _ in bucket.objects.copy().values())
+
+    with alarms.fault("backup-refused"):
+        bucket.is_public = True
+        look()
+    site.admin.open("/admin/backups")
+    site.admin.expect("strangers can read this bucket")
+    require(write(site, text="for members only"), "a write was refused")
+    with alarms.repair():
+        require(not is_copied(), "the log is copied to a public bucket")
+        bucket.is_public = False
+        look()
+    wait_until(is_copied, "the copy of the log catches up")
 
 
 @scene("backup-same-disk")

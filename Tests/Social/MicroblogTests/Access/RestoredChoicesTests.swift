@@ -36,7 +36,7 @@ struct RestoredChoicesTests {
         "informs the moderators": ["reports", "assigned", "former-follower", "refused post"],
         "concerns only the servers' work": [
             "accepted risk", "backup place",
-            "backup plan", "backup problem", "blocklist part", "certificate", "certificate expires",
+            "backup problem", "blocklist part", "certificate", "certificate expires",
             "certificate order", "failed mail", "first step", "found backups", "heard", "host", "key handover",
             "leases removed",
             "limited", "lost backup", "no redirect", "postponed push", "public-address", "push problem", "refused",

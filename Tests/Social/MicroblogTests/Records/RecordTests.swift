@@ -213,6 +213,7 @@ struct RecordTests {
             let more: [([Value], String)] = [
                 (SiteAccess.members.fields, BlogSpaces.settings), (SpamRules().fields, BlogSpaces.settings),
                 (StaffFactorRule.requirement, BlogSpaces.settings),
+                (BackupPlan(isNightly: true).fields, BlogSpaces.settings),
                 (Mailbox(of: "bob", address: "bob@a.example", language: "en").fields, BlogSpaces.credentials),
                 (Decision(.warning, about: "bob", by: "alice").fields, BlogSpaces.reports),
                 (HostRule(.block, "c.example", comment: "").fields, FederationSpaces.rules),
