@@ -1,6 +1,7 @@
 import CommandArguments
 import Foundation
 import InputFiles
+import Microblog
 import Raft
 import TupleJSON
 import WriteAheadLog
@@ -25,6 +26,11 @@ struct SnapshotInspectCommand: AsyncParsableCommand {
             This reads every backup, the copied log and the pictures, and replays the log in a scratch folder. It \
             prints the latest time that you can restore. It changes nothing in the folder or bucket, and starts no site.
 
+            If a restore would ask which site or history you mean, this lists them and exits with 2. Choose one by \
+            naming a backup of it, with --until:
+
+              starling operator snapshot inspect backups/monday.snapshot --until latest
+
               starling operator snapshot inspect data
               starling operator snapshot inspect backup.snapshot
 
@@ -39,16 +45,25 @@ struct SnapshotInspectCommand: AsyncParsableCommand {
     var json = false
     @Option(help: ArgumentHelp("Where the scratch folder goes. Default: $TMPDIR, or /var/tmp.", valueName: "directory"))
     var scratch: String?
+    @Option(
+        help: ArgumentHelp(
+            "Restore on trial until a time in UTC, such as '2027-01-31 19:30', or until 'latest'.", valueName: "time"))
+    var until: String?
     @OptionGroup var bucket: BucketOptions
 
     func run() async throws {
-        if try !OptionalFile.exists(path + "/identity") {
+        let goal = try CommandChoice.goal(until: until)
+        if try goal != nil || !OptionalFile.exists(path + "/identity") {
             if !directory.contains("://"), try !OptionalFile.exists(path) {
                 throw CLIError(
                     .notFound, "\(directory) is not the data directory of a server, nor a backup: it is missing")
             }
             let (place, name) = try bucket.place(directory)
-            if name == nil { return try await PlaceInspection(place: place).show(in: scratch, asJSON: json) }
+            if name == nil || goal != nil {
+                let command = OfferCommand("inspect", directory, until: until, ["--scratch": scratch], bucket)
+                return try await PlaceInspection(place: place, backup: name, goal: goal, command: command)
+                    .show(in: scratch, asJSON: json)
+            }
             guard isFile, access(path + ".0001", F_OK) != 0 else {
                 throw CLIError(.wrongUsage, "\(directory) is not one file: inspect all of \(place)")
             }

@@ -24,6 +24,9 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
               starling operator snapshot restore backups --until '2027-01-31 19:30' --data data --plan plan/a.plan.json
               starling operator snapshot restore backup.snapshot --data data --plan plan/a.plan.json
 
+            If the backups are of several sites, or of histories that each have changes of their own, this lists them \
+            and restores nothing. Choose one by naming a backup of it, with --until.
+
             The plan must be for one server. Add further servers as members afterwards.
             """, suggestedFor: ["restore"])
 
@@ -50,49 +53,42 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
             throw CLIError(.wrongUsage, "\(plan) lists \(new.servers.count, "server"): restore needs the plan of one")
         }
         let path = UserDirectories.expanded(data)
-        let (place, name, goal) = try await source()
+        let goal = try CommandChoice.goal(until: until)
+        let (place, name) = try bucket.place(file)
         guard access(path + "/identity", F_OK) != 0 else { throw SnapshotRestorationError.inUse(path: path) }
         try LogDirectory.examine(path, files: PosixFileSystem())
-        let found = try await restore(name, goal, from: place, to: path, as: new)
+        let (choice, found, site) = try await restore(name, goal, from: place, to: path, as: new)
         let cluster = NewCluster(plan: new, data: path)
         try cluster.keepPlan()
-        let source = goal == .backup ? file : found.backup + (found.isReplayed ? " and the log after it" : "")
+        let source = choice.goal == .backup ? file : found.backup + (found.isReplayed ? " and the log after it" : "")
         Terminal.line("\(path) holds the state of \(source), as server \(new.name) of cluster \(new.cluster).")
-        report(found, goal, place)
+        for line in site.terminalLines { Terminal.say(line) }
+        report(found, choice.goal, place)
+        for line in choice.otherOffers(command) { Terminal.say(line) }
         if found.contents.federates { Terminal.line(FederationAdmin.sentence(for: .copy).description) }
         cluster.sayHowToStart()
     }
 
-    private func source() async throws -> (BackupPlace, name: String, RestoreGoal) {
-        let goal = until.flatMap(RestoreGoal.init(until:))
-        if let until, goal == nil {
-            throw CLIError(
-                .wrongUsage,
-                "--until: \"\(until)\" is no time: write '2027-01-31 19:30' in UTC, '2027-01-31 20:30 +01:00' or 'latest'"
-            )
-        }
-        let (place, name) = try bucket.place(file)
-        if let name { return (place, name, goal ?? .backup) }
-        let ends = try await HistoryChoice(place: place, catalog: BackupCatalog(of: place)).offers()
-        guard let newest = ends.first else { throw CLIError(.notFound, "there is no backup in \(file)") }
-        guard ends.allSatisfy({ $0.history.isOfSameSite(as: newest.history) }) else {
-            let choices = ends.map { "\($0.backup) (until \(Decision.text(ofTime: $0.time)))" }.joined(separator: ", ")
-            throw CLIError(
-                .wrongUsage,
-                "\(file) has backups of several sites or clusters: name one of these, and add --until latest: \(choices)"
-            )
-        }
-        for other in ends.dropFirst() {
-            Terminal.say(
-                "Another history ends at \(Decision.text(ofTime: other.time)). To restore that one, name \(other.backup) with --until latest."
-            )
-        }
-        return (place, newest.backup, goal ?? .latest)
+    private var command: OfferCommand {
+        OfferCommand("restore", file, until: until, ["--data": data, "--plan": plan, "--former": former], bucket)
+    }
+
+    private func choose(_ name: String?, _ goal: RestoreGoal?, in place: BackupPlace, scratch: String) async throws
+        -> CommandChoice
+    {
+        if let name { return CommandChoice(place: place, backup: name, goal: goal ?? .backup) }
+        do {
+            let catalog = try await BackupCatalog(of: place)
+            guard let choice = try await CommandChoice.choose(in: place, catalog, goal: goal, scratch: scratch) else {
+                throw CLIError(.notFound, "there is no backup in \(file)")
+            }
+            return choice
+        } catch let undecided as CommandChoice.Undecided { throw command.refusal(undecided.offers) }
     }
 
     private func restore(
-        _ name: String, _ goal: RestoreGoal, from place: BackupPlace, to path: String, as plan: ServerPlan
-    ) async throws -> RestoreSearch.Found {
+        _ name: String?, _ goal: RestoreGoal?, from place: BackupPlace, to path: String, as plan: ServerPlan
+    ) async throws -> (CommandChoice, RestoreSearch.Found, SiteSummary) {
         // An interrupted restore may leave files only there. Otherwise, the next one would refuse the directory.
         let blobs = LogDirectory<PosixFileSystem>.blobs(in: path)
         let scratch = blobs + "/restoring"
@@ -105,12 +101,14 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
             if isNew { rmdir(path) }
         }
         let former = try former.map { try FormerDirectory(UserDirectories.expanded($0)) }
-        let found = try await RestoreSearch.findInTerminal(name, goal, in: place, scratch: scratch, former: former)
+        let choice = try await choose(name, goal, in: place, scratch: scratch)
+        let found = try await choice.find(scratch: scratch, former: former)
+        let site = try await ScannedState.read(found.contents).site
         try await BackupPictures.restore(found, from: place, to: path)
         try await found.restore(
             to: path, cluster: plan.cluster, own: plan.own.member(id: NodeID(.random(in: 1 ... .max))),
             holder: "pid \(getpid()), operator snapshot restore")
-        return found
+        return (choice, found, site)
     }
 
     private func report(_ found: RestoreSearch.Found, _ goal: RestoreGoal, _ place: BackupPlace) {
@@ -127,25 +125,5 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
         if !isKnown || !found.reach.isRecent(at: WallTime(milliseconds: MachineClock.wallMilliseconds)) {
             Terminal.say("A site with accounts stays closed until you run `starling admin reopen`.")
         }
-    }
-}
-
-extension RestoreSearch {
-    /// `find`, with its progress.
-    static func findInTerminal(
-        _ name: String, _ goal: RestoreGoal, in place: BackupPlace, scratch: String, former: FormerDirectory? = nil
-    ) async throws -> Found {
-        let began = ContinuousClock.now
-        var bar: ProgressBar?
-        defer { bar?.end() }
-        let search = RestoreSearch(
-            place: place, scratch: scratch, former: former,
-            tell: { if .now - began > .seconds(1) { Terminal.progress($0 + "\n") } },
-            show: { done, total in
-                bar = bar ?? ProgressBar("replaying the log", total: total)
-                bar?.show(done)
-                if done == total { bar.take()?.end() }
-            }, warn: { Terminal.complain($0) })
-        return try await search.find(name, goal)
     }
 }

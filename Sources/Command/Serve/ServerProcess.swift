@@ -148,11 +148,11 @@ struct ServerProcess {
     private func adviceOnBackups() async -> String {
         let place = plan.backups.place
         let listing = Task { try await place.backups() }
-        guard let newest = try? await listing.value(within: .seconds(10))?.last else {
+        guard (try? await listing.value(within: .seconds(10)))?.isEmpty == false else {
             return
                 "There is no backup in \(place), but `starling operator snapshot restore` takes one from elsewhere"
         }
-        return "Or restore its newest backup, \(place)/\(newest.name), with `starling operator snapshot restore`"
+        return "Or restore the backups in \(place) with `starling operator snapshot restore`"
     }
 
     private func findsBackups() async -> Bool {

@@ -1,6 +1,6 @@
 import Microblog
 
 extension CountedBackups {
-    func histories() async throws -> [HistoryEnd] { [] }
+    func offers() async throws -> RestoreOffers { RestoreOffers([], choice: nil) }
     func restore(_ name: String, to goal: RestoreGoal) async throws {}
 }

@@ -30,6 +30,8 @@ struct RestoreSearch {
     let scratch: String
     /// A surviving data directory of the backup's cluster.
     var former: FormerDirectory?
+    /// The histories of the place, if the caller has compared them already.
+    var compared: HistoryComparison?
     /// Is told of each step that may take long.
     var tell: (String) -> Void = { _ in }
     /// Is told how many of how many entries are replayed.
@@ -43,19 +45,20 @@ struct RestoreSearch {
             guard goal == .backup else { throw error }
             warn("only this backup can be read in \(place): \(error)")
         }
-        let name = backup(reaching: goal, like: name, catalog)
+        let (site, named) = try await histories(beside: name, catalog)
+        let name = try backup(reaching: goal, in: named, site) ?? name
         let chosen = try await open(name, orAnotherIn: goal == .backup ? BackupCatalog() : catalog)
         let log = catalog.log(of: chosen.backup.history)
         let newer = catalog.items.filter { $0.index > chosen.backup.metadata.index && $0.saved.name != name }
         let end = await first(of: newer, like: chosen) { _ in true } ?? chosen
         if let log { try await end.replay(log, from: place, show: show) }
         let state = try await state(for: goal, chosen, end, catalog)
-        let last = try await lastEnd(after: end, for: state, catalog)
+        let last = try await lastEnd(after: end, for: state, named: named, site, catalog)
         let known = (last ?? end).progress
         var reach = RestoreReach(
             stateTime: state.progress.time, knownUntil: known.time, gap: state.progress.gap ?? known.gap)
         reach.missesLaterHistory = last == nil
-        reach.hasRival = try await HistoryChoice(place: place, catalog: catalog).hasRival((last ?? end).backup.history)
+        if let own = site[(last ?? end).backup.history] { note(historiesBeside: own, site, in: &reach) }
         let (later, isEnd) = try await laterState(than: state, last ?? end, hasLog: log != nil, &reach)
         let media = (log?.files ?? []).compactMap { file in file.media.map { ($0, file) } }
         return Found(
@@ -64,38 +67,83 @@ struct RestoreSearch {
             reach: reach, hasNewer: state !== end, media: Dictionary(media) { $1 })
     }
 
-    /// A time before a history's beginning lies in an earlier history of its site.
-    private func backup(reaching goal: RestoreGoal, like name: String, _ catalog: BackupCatalog) -> String {
-        guard case .time(let time) = goal, let item = catalog.items.first(where: { $0.saved.name == name }),
-            case let history = catalog.history(of: item), history.began > time
-        else { return name }
-        let earlier = catalog.ends.filter { $0.history.isOfSameSite(as: history) && $0.history.began <= time }
-        return earlier.max { $0.history.began < $1.history.began }?.backup ?? name
+    // MARK: - The site's other histories
+
+    /// Compares the histories of a backup's site, if it has several.
+    private func histories(beside name: String, _ catalog: BackupCatalog) async throws
+        -> (site: HistoryComparison, named: HistoryComparison.History?)
+    {
+        var site = compared ?? HistoryComparison([])
+        if compared == nil, let own = catalog.ends.first(where: { $0.items.contains { $0.saved.name == name } }),
+            case let ends = catalog.ends.filter({ $0.history.isOfSameSite(as: own.history) }), ends.count > 1
+        {
+            site = try await OfferSearch(place: place, catalog: catalog, scratch: scratch, tell: tell).compare(ends)
+        }
+        return (site, site.histories.first { $0.offer.backups.contains(name) })
     }
 
-    /// The end of the site's last history. The site may have been restored since the end of this one.
-    /// - Returns: nil if a later history did not begin with all that the state has. The missing posts would look deleted.
-    private func lastEnd(after end: ReplayedBackup, for state: ReplayedBackup, _ catalog: BackupCatalog) async throws
-        -> ReplayedBackup?
-    {
-        guard let own = end.backup.history else { return end }
-        // A history that began while this one went on is that of a trial.
-        let successors = catalog.ends.filter {
-            $0.history.isOfSameSite(as: own) && $0.history != own && $0.history.began >= end.progress.time
+    /// A time before a history's beginning lies in another history of its site.
+    /// - Returns: a backup of that history; nil if the named history is the right one.
+    private func backup(
+        reaching goal: RestoreGoal, in named: HistoryComparison.History?, _ site: HistoryComparison
+    ) throws -> String? {
+        guard case .time(let time) = goal, let named else { return nil }
+        func hasBegun(_ one: HistoryComparison.History) -> Bool {
+            // A wrong clock may have dated its beginning after its backups.
+            one.offer.history.began <= time
+                || one.offer.backups.contains { SavedBackup.time(ofName: $0) ?? .distantFuture < time - .seconds(1) }
         }
-        var last = end
-        for successor in successors.reversed() {
-            guard let next = try? await open(successor.backup, orAnotherIn: catalog),
-                next.backup.history == successor.history,
-                next.backup.start ?? .epoch >= state.progress.time
-            else { return nil }
-            last = next
+        guard !hasBegun(named) else { return nil }
+        let begun = site.histories.filter { $0.offer.history.isOfSameSite(as: named.offer.history) && hasBegun($0) }
+        let running = begun.filter { $0.offer.time >= time }
+        // If none ran at that time, the search reports where the last one ended.
+        guard !running.isEmpty else { return begun.first?.offer.backups.first }
+        guard let choice = site.choice(among: running) else {
+            let names = running.compactMap(\.offer.backups.first).joined(separator: ", ")
+            throw CLIError(
+                .wrongUsage,
+                "several histories ran at \(Decision.text(ofTime: time)): choose one by its backup: \(names)")
         }
-        if last !== end, let log = catalog.log(of: last.backup.history) {
-            try await last.replay(log, from: place, show: show)
-        }
+        return choice.offer.backups.first
+    }
+
+    /// The end of the history that has continued the named one. The site may have been restored since.
+    /// - Returns: nil if that history did not begin with all that the state has. The missing posts would look deleted.
+    private func lastEnd(
+        after end: ReplayedBackup, for state: ReplayedBackup, named: HistoryComparison.History?,
+        _ site: HistoryComparison, _ catalog: BackupCatalog
+    ) async throws -> ReplayedBackup? {
+        guard let named, let own = site[end.backup.history] else { return end }
+        // A restore continues with a higher index than its state had.
+        let heirs = site.histories.filter { site.includes($0, named) && $0.index >= named.index }
+        guard let heir = site.choice(among: heirs) else { return nil }
+        guard heir.offer.history != own.offer.history else { return end }
+        let between = [heir] + site.histories.filter { site.includes(heir, $0) && $0.index > own.index }
+        guard site.includes(heir, own) || between.allSatisfy({ $0.start ?? .epoch >= state.progress.time }),
+            let name = heir.offer.backups.first, let last = try? await open(name, orAnotherIn: catalog),
+            last.backup.history == heir.offer.history
+        else { return nil }
+        if let log = catalog.log(of: last.backup.history) { try await last.replay(log, from: place, show: show) }
         return last
     }
+
+    /// The site stays closed if another history went on beside or after the restored one. These dates choose no history.
+    private func note(
+        historiesBeside own: HistoryComparison.History, _ site: HistoryComparison, in reach: inout RestoreReach
+    ) {
+        let history = own.offer.history
+        for other in site.histories where other.offer.history != history {
+            guard other.offer.history.isOfSameSite(as: history) else { continue }
+            let hasMore = !site.includes(own, other)
+            if other.offer.history.began >= own.offer.time {
+                if hasMore || other.index > own.index { reach.missesLaterHistory = true }
+            } else if hasMore, other.offer.time > history.began {
+                reach.hasRival = true
+            }
+        }
+    }
+
+    // MARK: - The state
 
     private func state(
         for goal: RestoreGoal, _ chosen: ReplayedBackup, _ end: ReplayedBackup, _ catalog: BackupCatalog

@@ -1,21 +1,20 @@
-import Blobs
-import ByteCoding
 import Cluster
 import ClusterStatus
-import Foundation
 import Glibc
 import Localization
 import Microblog
-import PluralNouns
 import Raft
-import Synchronization
 import StarlingThreads
 import TupleSpace
 import WriteAheadLog
 
 extension ServerBackups {
-    func histories() async throws -> [HistoryEnd] {
-        try await HistoryChoice(place: location, catalog: BackupCatalog(of: location)).offers()
+    func offers() async throws -> RestoreOffers {
+        let staged = StagedRestore(data: data)
+        defer { staged.removeScratch() }
+        let search = OfferSearch(
+            place: location, catalog: try await BackupCatalog(of: location), scratch: staged.scratchPath)
+        return try await search.compare(search.ends()).offers
     }
 
     func restore(_ name: String, to goal: RestoreGoal) async throws {

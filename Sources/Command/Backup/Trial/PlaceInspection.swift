@@ -11,6 +11,10 @@ import WebBasics
 /// A trial restore for `snapshot inspect`. It reads every file that a restore may need, and writes only to a scratch folder.
 struct PlaceInspection: Sendable {
     let place: BackupPlace
+    /// The backup that chooses the history; nil if only the place was named.
+    let backup: String?
+    let goal: RestoreGoal?
+    let command: OfferCommand
 
     /// - Parameter parent: the directory for the scratch folder.
     /// - Throws: also if something is damaged or missing.
@@ -32,16 +36,20 @@ struct PlaceInspection: Sendable {
 
     private func inspect(in scratch: String, asJSON: Bool) async throws {
         let catalog = try await BackupCatalog(of: place)
-        let (names, offers) = (
-            try await place.backups().map(\.name), try await HistoryChoice(place: place, catalog: catalog).offers()
-        )
+        let names = try await place.backups().map(\.name)
         guard !names.isEmpty else {
             throw CLIError(.notFound, "\(place) has no backup, and is not the data directory of a server")
         }
+        let choice =
+            try await choose(in: catalog, scratch, asJSON: asJSON)
+            ?? CommandChoice(place: place, backup: names[0], goal: goal ?? .latest)
         var problems = try await damagedBackups(names, scratch) + damagedLog(catalog.logs.flatMap(\.files))
         var found: RestoreSearch.Found?
+        var site: SiteSummary?
         do {
-            found = try await restore(offers.first?.backup ?? names[0], in: scratch, &problems)
+            let restored = try await restore(choice, in: scratch, &problems)
+            site = try await ScannedState.read(restored.contents).site
+            found = restored
         } catch {
             try Task.checkCancellation()
             problems.append("no restore is possible: \(error)")
@@ -58,21 +66,36 @@ struct PlaceInspection: Sendable {
             Terminal.line(
                 "\(place): \(Figures.count(names.count, "backup")), \(Figures.count(files, "file")) of the log")
             if let found {
-                let until = Decision.text(ofTime: found.reach.knownUntil)
+                let until = Decision.text(ofTime: goal == nil ? found.reach.knownUntil : found.reach.stateTime)
                 let source = found.backup + (found.isReplayed ? " and the log after it" : "")
                 Terminal.line(
                     "  restored on trial: \(source), with \(BackupPictures.count(found.contents.pictures.count))")
                 Terminal.line("  a restore would bring back everything until \(until)")
             }
-            for line in gaps(in: offers.first?.history, catalog) { Terminal.line("  " + line) }
-            for other in offers.dropFirst() {
-                Terminal.line(
-                    "  not tried: another history until \(Decision.text(ofTime: other.time)), with \(other.backup)")
+            for line in (site?.terminalLines ?? []) + gaps(in: found?.contents.history, catalog) {
+                Terminal.line("  " + line)
             }
             for line in problems.isEmpty ? ["sound"] : problems { Terminal.line("  " + line) }
+            for line in choice.otherOffers(command) { Terminal.line(line) }
         }
         guard problems.isEmpty else {
             throw CLIError(.failed, asJSON ? "" : "backups in \(place) are damaged or incomplete")
+        }
+    }
+
+    private func choose(in catalog: BackupCatalog, _ scratch: String, asJSON: Bool) async throws -> CommandChoice? {
+        if let backup { return CommandChoice(place: place, backup: backup, goal: goal ?? .latest) }
+        do {
+            return try await CommandChoice.choose(in: place, catalog, goal: goal, scratch: scratch)
+        } catch let undecided as CommandChoice.Undecided {
+            guard asJSON else { throw command.refusal(undecided.offers) }
+            let report: JSON = [
+                "backup": .null, "known_until": .null,
+                "problems": .array([.string(undecided.offers.explanation?.description ?? "")]),
+                "offers": .array(undecided.offers.all.map(command.json)),
+            ]
+            Terminal.line(report.text)
+            throw CLIError(.wrongUsage, "")
         }
     }
 
@@ -130,12 +153,13 @@ struct PlaceInspection: Sendable {
         return problems.sorted()
     }
 
-    private func restore(_ name: String, in scratch: String, _ problems: inout [String]) async throws
+    private func restore(_ choice: CommandChoice, in scratch: String, _ problems: inout [String]) async throws
         -> RestoreSearch.Found
     {
-        let found = try await RestoreSearch.findInTerminal(name, .latest, in: place, scratch: scratch)
+        let found = try await choice.find(scratch: scratch)
         // A server would load this state.
-        _ = try await ReplayedBackup(name, found.contents, scratch: scratch + "/result", isFrugal: true).machine()
+        _ = try await ReplayedBackup(found.backup, found.contents, scratch: scratch + "/result", isFrugal: true)
+            .machine()
         if let gap = found.reach.gap { problems.append(gap) }
         let bar = ProgressBar("reading pictures", total: found.contents.pictures.count)
         var (lacking, damaged): ([BlobID], [BlobID]) = ([], [])

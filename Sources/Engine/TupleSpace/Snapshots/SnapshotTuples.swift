@@ -1,26 +1,35 @@
 import ByteCoding
 
-/// Reads the tuples of one space from a snapshot, piece by piece. It does not build the state, so it needs memory for one block only.
+/// Reads the tuples of one space or of all from a snapshot, piece by piece. It does not build the state, so it needs memory for one block only.
 public struct SnapshotTuples: Sendable {
+    package typealias Visitor = (_ stored: StoredTuple, _ space: String, _ isLeased: Bool) -> Void
+
     /// The cluster's time of the snapshot's last entry, in milliseconds since 1970; 0 until the header has been read.
     package private(set) var wallStamp: UInt64 = 0
     /// See `StateMachine.digest`.
     package private(set) var digest: UInt64 = 0
-    private let space: [UInt8]
+    /// These come after the tuples.
+    package private(set) var corrections = ClockCorrections()
+    /// Nil for all spaces.
+    private let space: [UInt8]?
     /// The bytes of an incomplete block.
     private var pending: [UInt8] = []
     private var hasPreamble = false
     private var spaceHasOwner = false
-    private var spaces: UInt64 = 0
-    /// The number of the space; nil until it has been read.
-    private var number: UInt64?
+    /// The names of the spaces by their numbers; nil for those that are skipped.
+    private var names: [String?] = []
 
     public init(of space: String) { self.space = Array(space.utf8) }
+    package init() { space = nil }
 
     /// - Parameters:
     ///   - piece: the next bytes of the stream from `StateImage.encode`, of any size.
     ///   - visit: called with each tuple, in the order of their ids.
     public mutating func consume(_ piece: [UInt8], _ visit: (Tuple) -> Void) throws(MalformedBytes) {
+        try consumeStored(piece) { stored, _, _ in visit(stored.tuple) }
+    }
+
+    package mutating func consumeStored(_ piece: [UInt8], _ visit: Visitor) throws(MalformedBytes) {
         var bytes = pending
         pending = []
         bytes += piece
@@ -35,7 +44,7 @@ public struct SnapshotTuples: Sendable {
 
     /// - Returns: the number of bytes in complete blocks.
     private mutating func consumeBlocks(
-        _ bytes: UnsafeRawBufferPointer, _ visit: (Tuple) -> Void
+        _ bytes: UnsafeRawBufferPointer, _ visit: Visitor
     ) throws(MalformedBytes) -> Int {
         var reader = ByteReader(bytes)
         if !hasPreamble {
@@ -60,6 +69,11 @@ public struct SnapshotTuples: Sendable {
             case .header: try readHeader(&block)
             case .spaces: while !block.isAtEnd { try readSpace(&block) }
             case .tuples: while !block.isAtEnd { try readTuple(&block, visit) }
+            case .clockCorrections:
+                while !block.isAtEnd {
+                    let (start, ahead) = (try block.readUInt64(), try block.readUInt64())
+                    _ = corrections.restore(ClockCorrections.Entry(start: start, ahead: ahead), lastID: .max)
+                }
             default: break
             }
         }
@@ -79,20 +93,20 @@ public struct SnapshotTuples: Sendable {
     }
 
     private mutating func readSpace(_ reader: inout ByteReader) throws(MalformedBytes) {
-        if try reader.readPrefixed("space").elementsEqual(space) { number = spaces }
+        let name = Array(try reader.readPrefixed("space"))
+        names.append(space == nil || name == space ? String(decoding: name, as: UTF8.self) : nil)
         if spaceHasOwner { _ = try reader.readUInt64("owner of a space") }
-        spaces += 1
     }
 
-    private func readTuple(_ reader: inout ByteReader, _ visit: (Tuple) -> Void) throws(MalformedBytes) {
-        _ = try reader.readUInt64("tuple id")
+    private func readTuple(_ reader: inout ByteReader, _ visit: Visitor) throws(MalformedBytes) {
+        let id = try reader.readUInt64("tuple id")
         let space = try reader.readVarint("space")
         let flags = try reader.readByte("flags of a tuple")
         let bytes = try reader.readPrefixed("tuple")
         if flags & ImageFormat.leasedFlag != 0 { _ = try reader.readUInt64("end of a lease") }
         if flags & ImageFormat.ownedFlag != 0 { _ = try reader.readUInt64("owner of a tuple") }
-        guard space == number else { return }
+        guard space < names.count, let name = names[Int(space)] else { return }
         var tuple = ByteReader(bytes)
-        visit(try Tuple(from: &tuple))
+        visit(StoredTuple(id: TupleID(id), tuple: try Tuple(from: &tuple)), name, flags & ImageFormat.leasedFlag != 0)
     }
 }

@@ -18,6 +18,8 @@ package enum SetupMark {
             }
         }
     }
+
+    package static func founder(in fields: [Value]) -> AccountName? { layout.row(fields)?[.founder].name }
 }
 
 /// When the first account was made. It tells two sites apart that began with the same plan, and so have the same cluster id. Sites from before

@@ -20,7 +20,7 @@ package final class BackupService: BlogService {
     let claim: Claim
     /// The time of the restore with which this server began.
     private let restored: WallTime?
-    let restore = Mutex(RestoreState.none)
+    let restore = Mutex(Restoring())
     /// How long people wait for a disk, which may hang.
     let timeout: Duration
 

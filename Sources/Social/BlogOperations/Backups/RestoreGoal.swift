@@ -30,18 +30,3 @@ package enum RestoreGoal: Equatable, Sendable {
         self = .time(sign == "-" ? local + offset : local - offset)
     }
 }
-
-/// The newest state that a folder or bucket has of one history.
-package struct HistoryEnd: Equatable, Sendable {
-    /// The name of the history's newest backup.
-    package var backup: String
-    /// The time of the last copy of its log, or of that backup.
-    package var time: WallTime
-    package var history: SiteHistory
-
-    package init(backup: String, time: WallTime, history: SiteHistory) {
-        self.backup = backup
-        self.time = time
-        self.history = history
-    }
-}

@@ -102,6 +102,8 @@ package struct FormPage: FramedView {
     private(set) var hasPoints = false
     package var problem: String?
     var action: String
+    /// Options that come before the fields.
+    package var cards: OptionCards? { didSet { frame.hasSettingsStyle = true } }
     package var fields: [Field] = []
     package var hidden: [Hidden] = []
     /// The button's label, or nil if there is nothing to send.
