@@ -11,12 +11,13 @@ from pathlib import Path
 
 from admin import Admin
 from cluster import Cluster
+from community import ADMIN
 from copied_log import Piece, await_copy, copies_of, flip_bit, lasting_files, pieces
 from event import Event
 from members import Members
 from model import Violation
 from points import Loss
-from restoring import awaits_admin, check_closed, inspect, restore_by_command, restore_on_page
+from restoring import awaits_admin, check_closed, inspect, inspected_backup, restore_by_command, restore_by_offer, restore_on_page
 from server_process import SETTINGS, SHORT_LOG, Build, Server
 from servers import Program
 from servers.clock import Clock
@@ -28,6 +29,8 @@ MOST_LOST = 15
 MOST_LOST_WITHOUT_TAKEOVER = 5
 # A restored site opens by itself only if the copy is less than an hour old.
 STALE_SECONDS = 2 * 3600
+# Longer than the seven nights for which a place keeps its backups.
+OUTAGE_SECONDS = 10 * 86400
 GAP_REPORT = "The copied log has a gap or is damaged"
 # Nightly backups begin at 03:00 local time, and the last of three servers has its turn at 03:20.
 HOUR_BEFORE_NIGHT, SECONDS_UNTIL_NIGHT, NOON = 1, 2 * 3600, 12
@@ -41,6 +44,7 @@ class Losses:
         self.backups = self.folder / "backups"
         self.running = ExitStack()
         self.lost_seconds: list[float] = []
+        self.restores = 0
         self.most_lost = MOST_LOST_WITHOUT_TAKEOVER if plan.scene == "own-folders" else MOST_LOST
         # The servers that do not use the folder that is left.
         self.other_folders: dict[Server, Path] = {}
@@ -69,6 +73,7 @@ class Losses:
             "damage": partial(self.spoil, partial(flip_bit, dice=self.dice)),
             "second": self.second,
             "rolled-back": self.rolled_back,
+            "wrong-restore": self.wrong_restore,
             "found-damage": self.found_damage,
             "own-folders": self.own_folders,
             "upgrade": self.upgrade,
@@ -190,7 +195,7 @@ class Losses:
         self.restore(due, cluster)
 
     def rolled_back(self) -> None:
-        """A hoster puts the server back to an image, and members go on there. The restore must have their history."""
+        """A hoster puts the server back to an image, and members go on there. The restore must ask, and can have their history."""
         server, image = self.first, self.folder / "image"
         self.members.change_for(3)
         server.kill()
@@ -209,8 +214,46 @@ class Losses:
         self.watch.until("the admin is told of the rollback", partial(self.admin.is_told, server, "put back to an earlier state"))
         self.watch.until("the new history has a backup", lambda: set(self.backups.glob("*.snapshot")) - abandoned.keys())
         due = self.change_and_lose()
-        self.check_unchanged(abandoned, may_be_deleted=False)
-        self.restore(due)
+        self.check_unchanged(abandoned)
+        cluster = self.new_cluster()
+        self.check_report(restore_by_offer(cluster, self.backups, lambda backup: backup not in abandoned), has_gap=False)
+        self.start(cluster)
+        self.check(due)
+
+    def wrong_restore(self) -> None:
+        """After ten days without a server, the admin goes back too far, and opens the site. A second restore must have every change."""
+        self.members.change_for(3)
+        too_early = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime())
+        self.watch.sleep(1)
+        self.members.change_each_kind()
+        self.writers.insist(partial(self.writers.post, author=ADMIN, visibility="public"))
+        last_post = f"/api/v1/statuses/{self.community.ids[self.community.posts[-1]]}"
+        await_copy(self.first, self.backups)
+        self.lose_disks()
+        due, good = time.time(), set(self.backups.glob("*.snapshot"))
+
+        wrong = self.new_cluster()
+        Clock(wrong.plain.program).move(OUTAGE_SECONDS)
+        restore_by_command(wrong, self.backups, "--until", too_early)
+        self.start(wrong)
+        server, token = self.first, self.community.token(ADMIN)
+        self.watch.until("the admin opens the site", partial(self.admin.open_site, server))
+        self.watch.until("the wrong site lacks the last post", lambda: server.ask("GET", last_post, token).status == 404)
+        self.watch.until("the wrong site has a backup of its own", lambda: set(self.backups.glob("*.snapshot")) - good)
+        self.watch.until("its rotation ends", partial(self.admin.is_idle, server))
+        if deleted := sorted(backup.name for backup in good if not backup.exists()):
+            raise Violation(f"opening the wrong site has deleted the backups {deleted}")
+        if (backup := inspected_backup(wrong, self.backups)) not in good:
+            raise Violation(f"nobody has written at the wrong site, but a restore would take its backup {backup.name}")
+        self.watch.until("somebody posts there", lambda: server.ask("POST", "/api/v1/statuses", token, {"status": "Empty?"}).status == 200)
+        await_copy(server, self.backups)
+        self.lose_disks()
+
+        right = self.new_cluster()
+        Clock(right.plain.program).move(OUTAGE_SECONDS)
+        self.check_report(restore_by_offer(right, self.backups, good.__contains__), has_gap=False)
+        self.start(right)
+        self.check(due, opening=lambda: right.plain.operate("admin", "reopen"))
 
     def own_folders(self) -> None:
         """Each server has a folder of its own. The admin has made a backup only at the first one, whose folder is lost."""
@@ -238,7 +281,7 @@ class Losses:
         restore_on_page(self.first)
         self.check(due)
         self.lose_disks()
-        self.check_unchanged(files, may_be_deleted=True)
+        self.check_unchanged(files)
         # With the later histories beside it, the restore would repeat their deletions, which is no prefix.
         for path in lasting_files(self.backups).keys() - files.keys():
             path.unlink()
@@ -295,7 +338,8 @@ class Losses:
 
     def new_cluster(self) -> Cluster:
         """One server that has no data yet. It keeps the plan of a single server."""
-        former, folder = self.cluster, self.folder / f"restore-{len(self.lost_seconds) + 1}"
+        self.restores += 1
+        former, folder = self.cluster, self.folder / f"restore-{self.restores}"
         if len(former.servers) == 1:
             shutil.copytree(former.plain.plan, folder / "plan")
         return Cluster(self.build, folder, 1, former.host, self.watch, former.port)
@@ -313,8 +357,8 @@ class Losses:
         self.start(cluster)
         return self.check(due)
 
-    def check_unchanged(self, files: dict[Path, bytes], may_be_deleted: bool) -> None:
-        now = (files if may_be_deleted else {}) | lasting_files(self.backups)
+    def check_unchanged(self, files: dict[Path, bytes]) -> None:
+        now = lasting_files(self.backups)
         if changed := [str(path) for path, content in files.items() if now.get(path) != content]:
             raise Violation(f"a later history has overwritten or deleted {changed}")
 

@@ -149,6 +149,7 @@ LOSSES = {
     "damage": 1,
     "second": 1,
     "rolled-back": 1,
+    "wrong-restore": 1,
     "found-damage": 1,
     "own-folders": 3,
     "upgrade": 3,
