@@ -106,8 +106,8 @@ async function work(text) {
     say({ begun: name });
     if (dies) process.kill(process.pid, "SIGKILL");
     if (exits) process.exit(3);
-    // Block the event loop.
-    for (const end = Date.now() + computes * 1000; Date.now() < end; );
+    // This blocks the event loop as a computation does, but leaves the processor to the servers.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, computes * 1000);
     await new Promise((resolve) => setTimeout(resolve, waits * 1000));
     if (asks) await client.space("anything").count([null]);
     if (later) throw new RetryLater(later);

@@ -77,7 +77,7 @@ class ApplicationTests(Application):
                 const client = await connect({ sessionTimeout: 6 });
                 const id = await client.queue("bundled").add("a", { attempts: 1 });
                 await client.queue("bundled").work(() => {
-                    for (const began = Date.now(); Date.now() - began < 9000; );
+                    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 9000);
                     return "done";
                 }, { timeout: 0 });
                 console.log(await client.queue("bundled").result(id));
