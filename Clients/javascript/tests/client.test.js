@@ -181,7 +181,8 @@ test("a job that always fails comes again, is given up, and holds up no others",
 });
 
 test("a lock that somebody took away is lost", async () => {
-    const lock = client.lock("lost", { lease: 0.6 });
+    // The first renewal finds the loss. The lease itself must not end during the test, even on a busy machine.
+    const lock = client.lock("lost", { lease: 9 });
     const token = await lock.acquire();
     await client.space("locks").remove(token);
     await soon(lock.signal, "abort");

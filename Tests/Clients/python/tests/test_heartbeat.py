@@ -72,15 +72,15 @@ class HeartbeatTests(unittest.TestCase):
         self.assertGreaterEqual(len(self.beats), count)
 
     def assert_silent(self):
-        # One may be on its way.
-        time.sleep(0.1)
+        """One beat may be on its way, however late it arrives. A heartbeat that goes on would send at least three."""
         count = len(self.beats)
-        time.sleep(0.8)
-        self.assertEqual(len(self.beats), count)
+        time.sleep(1.2)
+        self.assertLessEqual(len(self.beats), count + 1)
 
     def test_beats_while_c_code_stops_all_threads_but_not_for_a_stopped_program(self):
         self.wait(3)
         self.program.send_signal(signal.SIGSTOP)
+        os.waitid(os.P_PID, self.program.pid, os.WSTOPPED)
         self.assert_silent()
         self.program.send_signal(signal.SIGCONT)
         self.wait(2)
@@ -88,4 +88,5 @@ class HeartbeatTests(unittest.TestCase):
     def test_ends_with_its_program(self):
         self.wait(1)
         self.program.kill()
+        self.program.wait()
         self.assert_silent()
