@@ -11,7 +11,9 @@ from job import Job, Kind, parts_of
 
 PROGRAMS = ("build/programs",)
 # script/verify goes on with the seeds after these.
-FRAMING_SEEDS = 1000
+FRAMING_SEEDS = 300
+# script/verify has these examples, because `clients/guarantees/outage` and the programmer's tutorial show the same in less time.
+SLOW_APPLICATIONS = ("bot", "invoices")
 
 
 def python_tests(name: str, folder: str, top: str = "", files: str = "test*.py") -> Job:
@@ -41,26 +43,30 @@ def source_jobs() -> list[Job]:
     ]
 
 
+def application_job(name: str, program: str, needs: tuple[str, ...]) -> Job:
+    job = python_tests(f"clients/{name}", "Tests/Clients/applications", files=f"test_{name}.py")
+    job = replace(job, command=f"STARLING_PROGRAM=$PWD/{program} {job.command}", needs=needs)
+    if name in ("curl", "invoices"):
+        return replace(job, kind=Kind.WAITING)
+    if name in ("bot", "subscriber"):
+        return job
+    return replace(job, is_timed=True, covers=(*job.covers, "Examples/node-shop/*.test.js"))
+
+
 def client_jobs() -> list[Job]:
     jobs = [replace(python_tests("clients/python", "Tests/Clients/python/tests"), kind=Kind.WAITING, is_timed=True)]
     for part in parts_of("Tests/Clients/run"):
-        command = f"Tests/Clients/run {PROGRAM} --part {part}"
+        # Python's other two players run the same code for jobs, so script/verify has them.
+        players = " python javascript swift" if part == "jobs" else ""
+        command = f"Tests/Clients/run {PROGRAM} --part {part}{players}"
         # Dozens of clients start at once. While servers die, their locks must be renewed within seconds.
         jobs.append(Job(f"clients/guarantees/{part}", command, Kind.LOAD, PROGRAMS, is_timed=part != "jobs", has_tests=True))
     folder = "Clients/javascript/tests"
     for part in parts_of(f"{folder}/run"):
         job = Job(f"clients/javascript/{part}", f"{folder}/run {PROGRAM} --part {part}", needs=PROGRAMS, has_tests=True)
         jobs.append(replace(job, is_timed=part not in ("types", "cron", "values", "browser"), covers=(f"{folder}/{part}.test.js",)))
-    for file in sorted(Path("Tests/Clients/applications").glob("test_*.py")):
-        job = python_tests(f"clients/{file.stem.removeprefix('test_')}", str(file.parent), files=file.name)
-        job = replace(job, command=f"STARLING_PROGRAM=$PWD/{PROGRAM} {job.command}", needs=PROGRAMS)
-        if file.stem in ("test_curl", "test_invoices"):
-            jobs.append(replace(job, kind=Kind.WAITING))
-        elif file.stem in ("test_bot", "test_subscriber"):
-            jobs.append(job)
-        else:
-            jobs.append(replace(job, is_timed=True, covers=(*job.covers, "Examples/node-shop/*.test.js")))
-    return jobs
+    names = sorted(file.stem.removeprefix("test_") for file in Path("Tests/Clients/applications").glob("test_*.py"))
+    return jobs + [application_job(name, PROGRAM, PROGRAMS) for name in names if name not in SLOW_APPLICATIONS]
 
 
 def server_jobs() -> list[Job]:

@@ -12,7 +12,7 @@ from job import Job, Kind
 RELEASES = subprocess.check_output(["Tests/Compatibility/run", "--list-releases"], text=True).split()
 LAST_RELEASE = RELEASES[-1]
 # script/verify goes on with the seeds after these.
-SEEDS = 100
+SEEDS = 50
 STARLING = ("build/starling",)
 
 
