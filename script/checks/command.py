@@ -34,6 +34,7 @@ def parser_of(script: str, description: str) -> argparse.ArgumentParser:
     parser.add_argument("names", nargs="*", metavar="JOB", help="run only these jobs or groups, and the builds that they need")
     parser.add_argument("--list", action="store_true", help="print all jobs, or the named ones, and run nothing")
     parser.add_argument("--continue", dest="continues", action="store_true", help="omit the jobs that have passed with the same files")
+    parser.add_argument("--also", nargs="+", default=[], metavar="JOB", help="add these jobs, but install nothing for them")
     parser.add_argument("--cores", type=int, default=len(os.sched_getaffinity(0)), metavar="N", help="size the pool for N cores")
     parser.add_argument("--save-durations", action="store_true", help="store the last run's times, by which the longest jobs go first")
     return parser
@@ -85,8 +86,11 @@ def main(script: str, description: str, full: Plan, default: Plan) -> int:
     is_default = not (options.names or options.list or options.save_durations)
     try:
         jobs = default_jobs if is_default else selection.named(options.names or ["all"], all_jobs)
+        added = [job for job in selection.named(options.also, all_jobs) if job not in jobs]
     except LookupError as error:
         parser.error(str(error))
+    bootstrap = (default if set(jobs) <= set(default_jobs) else full).bootstrap
+    jobs = jobs + added
     if options.list:
         print("\n".join(sorted(job.name for job in jobs)))
         return 0
@@ -99,7 +103,7 @@ def main(script: str, description: str, full: Plan, default: Plan) -> int:
     jobs = [job for job in jobs if not any(job.name in names for names in left_out.values())]
     lock(script)
     print(f"{script}: {len(jobs)} of {counted(len(all_jobs), 'job')}, on {counted(options.cores, 'core')}")
-    if status := subprocess.call((default if set(jobs) <= set(default_jobs) else full).bootstrap):
+    if status := subprocess.call(bootstrap):
         return status
     digest = sources.digest()
     pending = selection.unfinished(jobs, digest) if options.continues else jobs
@@ -109,4 +113,4 @@ def main(script: str, description: str, full: Plan, default: Plan) -> int:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     pool.run(pending, digest, durations(), options.cores, report.show_progress)
-    return 0 if report.finish(left_out, [job for job in all_jobs if is_default and job not in default_jobs]) else 1
+    return 0 if report.finish(left_out, [job for job in all_jobs if is_default and job not in jobs]) else 1

@@ -85,6 +85,8 @@ class PoolTests(unittest.TestCase):
         self.assertEqual(self.ran(), ["build", "a"])
         self.assertRegex(self.check(jobs, "all", "--continue"), r"(?s)installing everything.*\n\ncheck: 4 jobs passed;")
         self.assertCountEqual(self.ran(), ["more/b", "more/c"])
+        self.assertRegex(self.check(jobs, "--also", "more/c"), r"(?s)installing little.*left out 1 job\.")
+        self.assertCountEqual(self.ran(), ["build", "a", "more/c"])
         self.assertIn("installing little", self.check(jobs, "a"))
         self.assertEqual(self.check(jobs, "--list").split(), ["a", "build", "more/b", "more/c"])
 
