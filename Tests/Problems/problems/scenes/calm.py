@@ -79,7 +79,7 @@ def restart_each(site: Site, program: Program) -> None:
             time.sleep(site.pace.delay / 3)
 
 
-@scene(lapse=10, part="quick")
+@scene(lapse=10)
 def restarts(site: Site, alarms: Alarms) -> None:
     site.open()
     restart_each(site, site.program)

@@ -44,7 +44,7 @@ def peer_certificate(site: Site, alarms: Alarms) -> None:
         site.program.must(*renewal)
 
 
-@scene("clock", part="quick")
+@scene("clock")
 def wrong_clock(site: Site, alarms: Alarms) -> None:
     """The leader's clock is two days ahead. That must cause no early news, and no reminder when it is corrected."""
     site.open()

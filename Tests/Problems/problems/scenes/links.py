@@ -22,7 +22,7 @@ def expect_leader_stays(site: Site, leaders: str) -> None:
     require(site.metrics()["starling_raft_term"] == term, f"the leader has moved again, to {site.leader()}")
 
 
-@scene("link-missing", part="quick")
+@scene("link-missing")
 def one_way_link(site: Site, alarms: Alarms) -> None:
     """The leader hears both followers, so everything works until it stops."""
     site.open()
