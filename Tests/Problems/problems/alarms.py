@@ -12,6 +12,7 @@ from typing import Any
 from servers import Failed, wait_until
 
 from . import listener
+from .pace import UNREACHABLE
 from .site import Site
 
 CHANNELS = (*listener.CHANNELS, "log")
@@ -130,10 +131,11 @@ class Alarms:
         self.latest.seconds["solved"] = time.monotonic() - since
 
     def expect_shown(self, problems: list[Any]) -> None:
-        expected = dict.fromkeys(self.site.problem_counts(), 0) | {self.latest.kind: len(problems)}
+        is_fault = self.latest.kind != UNREACHABLE
+        expected = dict.fromkeys(self.site.problem_counts(), 0) | ({self.latest.kind: len(problems)} if is_fault else {})
         self.wait(lambda: self.site.problem_counts() == expected, "the metric counts only this fault", SETTLING)
         check = self.site.command("cluster", "status", "--check")
-        code = 5 if self.latest.news[0].channels == WITHOUT_WRITES else 1
+        code = 5 if self.latest.news[0].channels == WITHOUT_WRITES else int(is_fault)
         require(check.returncode == code, f"`cluster status --check` ends with {check.returncode} instead of {code}")
         for problem in problems:
             require(problem["consequence"] and problem["remedy"], f"a problem lacks a consequence or a remedy: {problem}")

@@ -23,11 +23,7 @@ class Listener(Person):
         key = self.api("POST", "/api/starling/keys", name=name, password=PASSWORD)
         self.token, self.authorization = key["token"], {"Authorization": f"Bearer {key['token']}"}
         self.api("POST", "/api/v1/push/subscription", subscription=push.subscription(name), data={"alerts": {"mention": True}})
-        form = self.form("/account/email", "/account/email")
-        # Release 0.5.0 asks for the password in this form.
-        if "password" in form.controls:
-            form.fill(password=PASSWORD)
-        self.submit(form, address=f"{name}@example.org")
+        self.fill_in("/account/email", "/account/email", address=f"{name}@example.org")
         self.fill_in(wait_until(self.confirmation_link, f"{name} is asked to confirm the address"), CONFIRMATION)
         # The steps above cause messages of their own.
         self.earlier = {channel: len(self.messages(channel)) for channel in CHANNELS}

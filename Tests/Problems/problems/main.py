@@ -17,7 +17,7 @@ from servers import BROKEN, Failed, Program, finish, tail
 from . import scenes  # noqa: F401
 from .alarms import Alarm, Alarms, require
 from .machine import build_libraries
-from .pace import PASSING_KINDS, Pace
+from .pace import LATE_KINDS, UNREACHABLE, Pace
 from .scene import SCENES, Part, Scene
 from .site import Site
 
@@ -34,12 +34,12 @@ class Outcome:
 
 def require_all_kinds(site: Site) -> None:
     """The metric has a series for each kind, so a new kind fails every run until it has a scene."""
-    kinds, played = set(site.problem_counts()), {kind for scene in SCENES.values() for kind in scene.kinds}
+    kinds, played = set(site.problem_counts()), {kind for scene in SCENES.values() for kind in scene.kinds} - {UNREACHABLE}
     require(kinds == played, f"kinds without a scene: {sorted(kinds - played)}; without a series: {sorted(played - kinds)}")
 
 
 def play(options: argparse.Namespace, folder: Path, libraries: list[Path], scene: Scene) -> Outcome:
-    pace = Pace(1 if options.real_time and scene.kinds.isdisjoint(PASSING_KINDS) else scene.lapse)
+    pace = Pace(1 if options.real_time and scene.kinds.isdisjoint(LATE_KINDS) else scene.lapse)
     home, began, complaint = folder / scene.name, time.monotonic(), ""
     with Site(Program(options.program, home), libraries, pace, options.old_program) as site:
         alarms = Alarms(site)

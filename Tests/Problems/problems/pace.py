@@ -2,8 +2,10 @@
 
 from dataclasses import dataclass
 
+# The metric and `cluster status --check` leave this kind out.
+UNREACHABLE = "admin-unreachable"
 # These kinds are no faults, and are told only after an hour.
-PASSING_KINDS = ("files-scarce", "server-starting")
+LATE_KINDS = ("files-scarce", "server-starting", UNREACHABLE)
 
 
 @dataclass(frozen=True)
@@ -31,4 +33,4 @@ class Pace:
         return 300 if self.lapse == 1 else 90
 
     def delay_of(self, kind: str) -> float:
-        return 12 * self.delay if kind in PASSING_KINDS else self.delay
+        return 12 * self.delay if kind in LATE_KINDS else self.delay

@@ -12,6 +12,7 @@ from ..actions import BALLAST, check, take_ballast, write
 from ..alarms import WITHOUT_WRITES, Alarms, require
 from ..log_pipe import LogPipe
 from ..machine import REAL_SPACE
+from ..mocks import Monitor
 from ..readiness import staying_ready
 from ..scene import scene
 from ..site import Site
@@ -79,9 +80,14 @@ def slow_disks(site: Site, alarms: Alarms) -> None:
 
 @scene("disk-space", part="quick")
 def nearly_full_disk(site: Site, alarms: Alarms) -> None:
-    site.open()
+    """A mere warning does not stop the heartbeat, and is not repeated on the next day."""
+    monitor = site.enter_context(Monitor())
+    site.open("--heartbeat-url", monitor.url)
     with staying_ready(site), alarms.fault("disk-space", "c"):
         site.machines["c"].leave_free(100)
+    told = time.monotonic()
+    site.move_clocks(25 * 3600)
+    wait_until(lambda: monitor.paths_since(told + 1), "the heartbeat goes on", site.pace.heartbeat + site.pace.slack)
     with alarms.repair():
         site.machines["c"].leave_free(REAL_SPACE)
 
@@ -125,7 +131,7 @@ def no_room_for_posts(site: Site, alarms: Alarms) -> None:
         take_ballast(site, "blog")
 
 
-@scene("log-blocked", part="quick")
+@scene("log-blocked")
 def blocked_log(site: Site, alarms: Alarms) -> None:
     server = site.servers["c"]
     pipe = LogPipe(server.log)

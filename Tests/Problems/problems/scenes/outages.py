@@ -24,6 +24,9 @@ def dead_leader(site: Site, alarms: Alarms) -> None:
     site.make_leader("c")
     with alarms.fault("server-down", "c"):
         site.cluster.kill("c")
+    text = site.admin.mails()[-1].text
+    for words in f"127.0.0.1:{site.servers['c'].peer_port}", "starling cluster replace c":
+        require(words in text, f"the mail lacks {words!r}: {text}")
     with alarms.repair():
         site.start("c")
 

@@ -10,7 +10,7 @@ from ..site import Site
 @scene("upgrade-unfinished")
 def unfinished_upgrade(site: Site, alarms: Alarms) -> None:
     """The microblog is closed meanwhile, so only the log is told."""
-    site.own_options["c"] = ["--feature-level", "11"]
+    site.own_options["c"] = ["--feature-level", "12"]
     alarms.all.append(Alarm("upgrade-unfinished"))
     site.start(*site.servers)
     site.cluster.wait()
