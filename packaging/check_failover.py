@@ -34,6 +34,12 @@ def enter_records(internet: Internet, machine: Machine) -> None:
     machine.wait("starling failover check")
 
 
+def enter_planned_records(internet: Internet, machine: Machine, setup: str) -> None:
+    """With the records of an earlier part, `setup` would print only the changes."""
+    internet.enter([])
+    internet.enter(records(machine.run(f"{setup} --dry-run")))
+
+
 def report(way: str, calls: list[Call]) -> None:
     failed = [call.began for call in calls if not call.is_normal]
     if not failed:
@@ -197,7 +203,7 @@ def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Ma
     b.run("apt-get install -y keepalived")
     write(b, "/etc/keepalived/keepalived.conf", own)
     b.run("systemctl restart keepalived")
-    internet.enter(records(a.run(f"{SITE} --floating-address {FLOATING} --dry-run")))
+    enter_planned_records(internet, a, f"{SITE} --floating-address {FLOATING}")
     for machine, line in zip((b, c), join_lines(expect(a, f"{SITE} --floating-address {FLOATING}", WORKS)), strict=True):
         expect(machine, line, WORKS)
     first = holder(machines)
@@ -287,7 +293,7 @@ def check_ipv6(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machin
     floating = "2001:db8::100"
     expect(a, f"{SITE} --floating-address {addresses[internet.machine]}", "is in use by another machine", code=2)
     setup = f"{SITE} --address {addresses[a]} --dns-failover"
-    internet.enter(records(a.run(f"{setup} --dry-run")))
+    enter_planned_records(internet, a, setup)
     for machine, line in zip((b, c), join_lines(expect(a, setup, WORKS)), strict=True):
         expect(machine, f"{line} --address {machine.address}", "IPv4 for all servers or IPv6 for all", code=2)
         # The machine chooses its address in the network of the member that invites it.

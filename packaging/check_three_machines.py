@@ -1,4 +1,4 @@
-"""Follows docs/administration/three-machines.md with its defaults, from nothing to three machines, and through their deaths.
+"""Follows docs/administration/three-machines.md with its defaults, from nothing to three machines, and through the loss of one and of all.
 
     sudo python3 packaging/check_three_machines.py .build/package/starling_*.deb page|upgrade|renewal
 
@@ -9,6 +9,7 @@ See machines.py, internet.py and visits.py. Pebble answers under Let's Encrypt's
 import html
 import json
 import re
+import shutil
 import sys
 import time
 from collections.abc import Callable
@@ -20,7 +21,7 @@ from authority import LIFETIME, orders, start_authority
 from contents import install
 from earlier_releases import earlier_program, make_earlier_package
 from engine import wait
-from internet import Internet, reconnect, records, silence, write
+from internet import Internet, changes, reconnect, records, silence, write
 from isolation import SCRATCH, run
 from machines import PUBLIC_NETWORK, Machine, expect, join_lines, require, start_machines
 from terminal import Dialogue, at_terminal
@@ -36,6 +37,10 @@ MOST_QUESTIONS = 4
 LIMIT = 20
 PROMISE = "One of them can fail"
 RELEASE = "d852b4b5"
+# The machines have no mail server, so each site with an account lists this problem.
+UNREACHABLE = "admin-unreachable"
+BACKUPS = "/mnt/backup/starling"
+LAST_POST = "the last post before the loss"
 
 
 class Manual:
@@ -44,7 +49,9 @@ class Manual:
     def __init__(self) -> None:
         self.text = PAGE.read_text(encoding="utf-8")
         self.first, self.further, (self.replace,) = self.blocks("sh")
-        self.records, self.healthy = self.blocks("text")
+        self.records, self.healthy, self.changes = self.blocks("text")
+        restoring = PAGE.with_name("backup.md").read_text(encoding="utf-8")
+        self.restore = re.findall(rf"`(sudo starling setup --backups {BACKUPS})`", restoring)[0]
 
     def blocks(self, language: str) -> list[list[str]]:
         found = re.findall(rf"```{language}\b.*?\n(.*?)\n *```", self.text, re.DOTALL)
@@ -69,10 +76,18 @@ class Site:
         self.entered += [record for record in new if record not in self.entered]
         self.internet.enter(self.entered)
 
+    def change(self, lines: list[str]) -> None:
+        """Removes the records with -, which must exist, and adds those with +."""
+        for line in lines:
+            if line.startswith("-"):
+                require(line[2:] in self.entered, f"{line[2:]} is to be removed, but the DNS has {self.entered}")
+                self.entered.remove(line[2:])
+        self.enter([line[2:] for line in lines if line.startswith("+")])
+
     def problems(self, at: str = "a") -> list[dict[str, Any]]:
         said = self.members[at].attempt("starling cluster status --json")
         require(said.stdout.startswith("{"), f"`cluster status` at {at} says: {said.stdout}{said.stderr}")
-        return list(json.loads(said.stdout).get("site_problems", []))
+        return [each for each in json.loads(said.stdout).get("site_problems", []) if each["kind"] != UNREACHABLE]
 
     def wait(self, state: str, condition: Callable[[], object], seconds: float = 90, at: str = "a") -> None:
         """Like `engine.wait`, but shows the site's own view after a failure."""
@@ -179,26 +194,29 @@ def set_up_first(manual: Manual, site: Site, machine: Machine) -> list[str]:
     (link,) = re.findall(rf"https://{NAME}(/setup\?secret=\S+)", dialogue.text)
     site.admin.submit(link, "/setup", name=ADMIN, password=PASSWORD)
     site.wait("one server's only problem is its backups' disk", lambda: [each["kind"] for each in site.problems()] == ["backup-same-disk"])
+    require(dialogue.text.split()[-1] == f"https://{NAME}/admin/mail", "setup does not end with the link that turns mail on")
+    site.admin.page("/admin/mail")
+    site.wait("/cluster says that nobody would be told", lambda: "No admin can be reached" in site.text("/cluster"))
     said = site.text("/cluster")
     require("Add a machine" in said and PROMISE not in said, f"with one server, /cluster says: {said}")
     return join_lines(dialogue.text)
 
 
-def join(manual: Manual, site: Site, machine: Machine, line: str) -> list[str]:
-    """Step 3. Returns the records that the machine asks for."""
+def join(manual: Manual, site: Site, machine: Machine, line: str) -> str:
+    """Step 3. Returns the output of `setup`."""
     installation, example = manual.further
     shape = re.sub(r"\w+@\S+", "INVITATION", f"sudo {line}")
     require(shape == re.sub(r"\w+@\S+", "INVITATION", example), f"the page shows `{example}`, but the line is `{line}`")
     at_terminal(machine, installation)
     dialogue = type_in(machine, f"sudo {line}")
     require(not dialogue.questions, f"joining asks {dialogue.questions}")
-    require(f"remove this record: {NAME}. NS" not in dialogue.text, "the new machine asks to remove a name server")
+    require(f"- {NAME}. NS" not in dialogue.text, "the new machine asks to remove a name server")
     site.members[re.findall(r"(\w+)@", line)[0]] = machine
-    return records(dialogue.text)
+    return dialogue.text
 
 
 def add(manual: Manual, site: Site, machine: Machine, line: str) -> None:
-    wanted = join(manual, site, machine, line)
+    wanted = records(join(manual, site, machine, line))
     require(len(wanted) == 2, f"{machine.name} asks for {wanted}, and not for two more records")
     site.wait_for_problem("dns-records", *(f"+ {record}" for record in wanted))
     site.enter(wanted)
@@ -254,10 +272,10 @@ def replace_b(manual: Manual, site: Site, machine: Machine, advice: str) -> None
     (former,) = [each for each in site.entered if each.endswith(f" A {site.members['b'].address}")]
     record = record.replace("NEW-ADDRESS", machine.address)
     require(record.split()[0] == former.split()[0], f"{record} does not replace {former}")
-    require(join(manual, site, machine, line) == [record], f"the new machine does not ask for exactly {record}")
-    site.wait_for_problem("dns-records", f"- {former}", f"+ {record}")
-    site.entered.remove(former)
-    site.enter([record])
+    wanted = [f"- {former}", f"+ {record}"]
+    require(changes(join(manual, site, machine, line)) == wanted, f"the new machine does not ask for exactly {wanted}")
+    site.wait_for_problem("dns-records", *wanted)
+    site.change(wanted)
     site.wait_until_healthy(manual)
     site.check_client_files()
     site.internet.machine.run(f"curl -sf --cacert /roots.pem --resolve {NAME}:443:{machine.address} https://{NAME}/about")
@@ -280,8 +298,72 @@ def press(site: Site, label: str) -> str:
     )
 
 
+def check_previews(site: Site, machine: Machine, wanted: list[str], survivor: Machine | None) -> None:
+    """The old NS records are recognized with each choice of a failover, and without one."""
+    preview = f"starling setup --dry-run --public-address {NAME} --acme"
+    said = expect(machine, preview, "will run gdnsd")
+    require(sorted(changes(said)) == sorted(wanted), f"a new machine does not ask for exactly {wanted}:\n{said}")
+    require(
+        re.findall(r"still answers for the name at ([\d.]+)", said) == ([survivor.address] if survivor else []),
+        f"a new machine is wrong about the old ones:\n{said}",
+    )
+    said = expect(machine, f"{preview} --no-failover", "They hide its address records, so they must go.")
+    wanted = [*(f"- {record}" for record in site.entered), f"+ {address_record(machine)}"]
+    require(sorted(changes(said)) == sorted(wanted), f"without a failover, a new machine does not ask for exactly {wanted}:\n{said}")
+
+
+def lose_all(manual: Manual, site: Site, machine: Machine) -> list[str]:
+    """Only a copy of the backups remains, on the new machine. Returns the changes of records that this machine must ask for."""
+    site.admin.post(LAST_POST)
+    site.wait("the last post is shown", lambda: LAST_POST in site.text("/"))
+    # A restore may lose a few seconds.
+    time.sleep(10)
+    first, *others = site.members.values()
+    shutil.copytree(first.root / "var/backups/starling", machine.root / BACKUPS.lstrip("/"))
+    kept = manual.records[0]
+    wanted = [*(f"- {record}" for record in site.entered if record != kept), f"+ social-a.{ZONE}. A {machine.address}"]
+    site.members.clear()
+    at_terminal(machine, manual.first[0])
+    for lost, survivor in ((others, first), ([first], None)):
+        for each in lost:
+            silence(each)
+            each.kill()
+        check_previews(site, machine, wanted, survivor)
+    return wanted
+
+
+def come_back(manual: Manual, site: Site, machine: Machine, second: Machine) -> None:
+    """Follows backup.md, after the loss of all machines."""
+    wanted = lose_all(manual, site, machine)
+    require(set(manual.changes) & set(wanted) >= {manual.changes[0], manual.changes[-1]}, f"the page shows other changes than {wanted}")
+    before = orders(site.internet.machine)[0]
+    dialogue = type_in(machine, manual.restore, name=NAME)
+    site.members["a"] = machine
+    require(sorted(changes(dialogue.text)) == sorted(wanted) and not records(dialogue.text), f"setup does not ask for exactly {wanted}")
+    site.wait("the changes are listed", lambda: "\n".join(changes(dialogue.text)) in [each.get("command") for each in site.problems()])
+    said = dialogue.text + machine.run("starling cluster status; journalctl -o cat -u starling@a")
+    require("port 80" not in said.lower(), f"port 80 gets the blame:\n{said}")
+    site.require_orders(before)
+    began = time.monotonic()
+    site.change(changes(dialogue.text))
+    site.wait_for_certificate()
+    print(f"the new machine had its certificate {time.monotonic() - began:.0f} s after the records")
+    (link,) = re.findall(rf"https://{NAME}(/setup/restore\?secret=\S+)", dialogue.text)
+    form = site.admin.browser.form(link, "/setup/restore")
+    require(form.fields["backup"].startswith("latest/"), f"the page does not offer the latest state: {site.admin.browser.page.text}")
+    site.admin.browser.submit(form)
+    site.wait("the last post is back", lambda: LAST_POST in site.text("/"))
+    site.wait("the admin is still signed in", lambda: "Add a machine" in site.text("/cluster"))
+    add(manual, site, second, join_lines(dialogue.text)[0])
+    site.wait("the restored site has no problem", lambda: not site.problems())
+    site.expect_announced(machine, second)
+    site.require_orders(before + 1)
+    print("after the loss of all machines, the site is back under its name, with its last post")
+
+
 def follow_page(package: Path) -> None:
-    site, (a, b, c, second, third, fourth) = start_world(package, 90 * 86400, a=1, b=2, c=3, second=12, third=22, fourth=4)
+    numbers = {"a": 1, "b": 2, "c": 3, "second": 12, "third": 22, "fourth": 4, "new": 31, "newer": 32}
+    site, (a, b, c, second, third, fourth, new, newer) = start_world(package, 90 * 86400, **numbers)
     manual = Manual()
     manual.check_size()
     for machine, line in zip((b, c), set_up_first(manual, site, a), strict=True):
@@ -304,8 +386,7 @@ def follow_page(package: Path) -> None:
     site.expect_announced(*site.members.values())
     site.check_client_files()
     print("the page added a machine")
-    ordered, issued = orders(site.internet.machine)
-    require(ordered == issued, f"{ordered - issued} of {ordered} orders have failed")
+    come_back(manual, site, new, newer)
 
 
 # Plain address records

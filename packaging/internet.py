@@ -110,6 +110,11 @@ def records(said: str) -> list[str]:
     return re.findall(r"^  (\S+\. (?:NS|A|AAAA) \S+)$", said, re.MULTILINE)
 
 
+def changes(said: str) -> list[str]:
+    """The DNS records that a command asks to remove or to add, each with its sign."""
+    return re.findall(r"^  ([-+] \S+\. (?:NS|A|AAAA) \S+)$", said, re.MULTILINE)
+
+
 def permanent_neighbor(machine: Machine) -> str:
     """The command that saves others from asking for the machine's hardware address. It still needs their device."""
     return f"ip neighbor replace {machine.address} lladdr {machine.run('cat /sys/class/net/eth0/address').strip()} nud permanent"
