@@ -1,14 +1,14 @@
-"""A rolling upgrade while the old release's command adds jobs, and its workers do them. Today's workers join afterwards."""
+"""A rolling upgrade while the previous release's command adds jobs, and its workers do them. Today's workers join afterwards."""
 
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from servers import wait_until
 
-from . import job_journal, replacement
+from . import job_journal, pause, replacement
 from .cluster import Cluster
 from .comparison import differences
-from .killed_workers import PROGRAMS, TODAY, Queue, Workers
+from .killed_workers import PROGRAMS, RELEASED, TODAY, Queue, Workers
 
 
 def add_jobs(cluster, queue, old, is_over):
@@ -20,13 +20,13 @@ def add_jobs(cluster, queue, old, is_over):
 
 def check(program, old, folder):
     """Yields lost and repeated jobs. Nothing kills a worker, so only a retry may run a job again."""
-    release = replacement.release(old)
-    if release < (0, 3, 0):
+    # Only the previous release's packages are recorded.
+    if pause.is_needed(old):
         return
     with Cluster(folder, old) as cluster, Workers(cluster, cluster.folder) as workers, ThreadPoolExecutor() as pool:
         cluster.run()
         queue, is_over = Queue(cluster), threading.Event()
-        living = [workers.start(".".join(map(str, release)), language, concurrency=2) for language in PROGRAMS]
+        living = [workers.start(RELEASED, language, concurrency=2) for language in PROGRAMS]
         adding = pool.submit(add_jobs, cluster, queue, old, is_over)
 
         def wait_for_runs():
