@@ -9,10 +9,12 @@ from servers.clock import Clock
 
 from . import cancellation, month, provider, term
 from .driver import Driver
-from .model import Model
+from .model import DAY, HOUR, Model
 from .site import new_site
 
 MEMBERS, CANCELLATION_SECONDS = 79, 120
+# The first Monday of 1970.
+MONDAY = 4 * DAY
 
 
 def play(options: argparse.Namespace, seed: int) -> tuple[int, int]:
@@ -20,6 +22,8 @@ def play(options: argparse.Namespace, seed: int) -> tuple[int, int]:
     with tempfile.TemporaryDirectory() as folder:
         program, random = Program(options.program, folder), Random(seed)
         clock, model = Clock(program), Model(month.draw_members(random))
+        # Each month begins on a Monday at 18:00 UTC, so that a seed does not depend on the time of the run.
+        clock.move((MONDAY + 18 * HOUR - clock.now()) % (7 * DAY))
         with_mail = sum(member.gets_mail for member in model.members.values())
         with new_site(program) as site:
             club = Driver(site, clock, model, random, options.patience)
