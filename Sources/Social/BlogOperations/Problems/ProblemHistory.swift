@@ -58,8 +58,10 @@ struct ProblemHistory {
         episode.spans = episode.spans.filter { now - $0.end < delay * 2 } + [(start, now)]
         (episode.problem, episode.isPresent) = (problem, true)
         let present = episode.spans.reduce(Duration.zero) { $0 + ($1.end - $1.start) }
+        // One slow sync is listed for up to ten seconds, so a few of them would look like a minute.
+        let canFlap = !problem.kind.isPassing && problem.kind != .diskSlow
         let flaps =
-            !problem.kind.isPassing && episode.spans.count >= Self.flaps && present >= times.short
+            canFlap && episode.spans.count >= Self.flaps && present >= times.short
             && now - episode.spans[0].start >= delay
         if present >= delay || flaps { episode.isLasting = true }
         episodes[problem.key] = episode

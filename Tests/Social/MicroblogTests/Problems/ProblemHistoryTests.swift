@@ -1,5 +1,6 @@
 import ClusterStatus
 import Localization
+import Raft
 import SampleStatus
 import Testing
 import TupleSpace
@@ -64,6 +65,17 @@ struct ProblemHistoryTests {
         }
         #expect(watcher.lines.count == 1)
         #expect(try #require(watcher.lines.first.flatMap { Int($0.prefix { $0 != " " }) }) <= 10)
+    }
+
+    @Test("not for a slow sync each minute, but for disks that stay slow") func slowSyncs() {
+        var watcher = Watcher()
+        for _ in 0..<20 {
+            watcher.watch(for: 10) { $0.slowDisks = ["b", "c"] }
+            watcher.watch(for: 50)
+        }
+        #expect(watcher.lines.isEmpty)
+        watcher.watch(for: 600) { $0.slowDisks = ["b", "c"] }
+        #expect(watcher.lines.count == 1 && watcher.lines.allSatisfy { $0.hasSuffix("Saving is slow") })
     }
 
     @Test("twice at most if it flaps slowly") func relapses() {
