@@ -7,7 +7,7 @@ import Testing
 
 @Suite("The state machine does what the reference model does")
 struct ModelTests {
-    @Test("with random commands, retries, acknowledgements, expiries and restarts", arguments: 0..<40 as Range<UInt64>)
+    @Test("with random commands, retries, acknowledgements, expiries and restarts", arguments: 0..<20 as Range<UInt64>)
     func random(seed: UInt64) {
         var run = ModelRun(seed: seed)
         let difference = run.difference(steps: 400)

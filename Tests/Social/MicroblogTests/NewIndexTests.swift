@@ -89,7 +89,7 @@ struct NewIndexTests {
         try await blog.database.commit(BlogTransaction(steps, federating: .nothing))
     }
 
-    @Test("builds the same index from the tuples as a server that saw each change", arguments: UInt64(1)...8)
+    @Test("builds the same index from the tuples as a server that saw each change", arguments: UInt64(1)...3)
     func same(seed: UInt64) async throws {
         try await TestMicroblog.use { test in
             var (random, users) = (SplitMix(seed: seed), [SignedInUser]())

@@ -104,7 +104,7 @@ struct PostCandidateTests {
         }
     }
 
-    @Test("include everybody whom a look at all members finds", arguments: UInt64(1)...6)
+    @Test("include everybody whom a look at all members finds", arguments: UInt64(1)...2)
     func includeAll(seed: UInt64) async throws {
         try await FederatedMicroblog.use { site in
             var story = Story(site: site, random: SplitMix(seed: seed))

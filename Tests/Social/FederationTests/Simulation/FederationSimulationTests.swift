@@ -9,13 +9,13 @@ import Testing
 struct FederationSimulationTests {
     private static let seeds =
         ProcessInfo.processInfo.environment["STARLING_FEDERATION_SEEDS"].flatMap { UInt64($0) }
-        ?? 8
+        ?? 4
 
     @Test("posts, follows and boosts arrive once, in order, and only where they may, whatever fails")
     func all() async { await run(1...Self.seeds) }
 
     @Test("posts, follows and boosts arrive correctly with further seeds", .thorough)
-    func furtherSeeds() async { await run(9...24) }
+    func furtherSeeds() async { await run(5...24) }
 
     private func run(_ seeds: ClosedRange<UInt64>) async {
         let failures = await withTaskGroup(of: [String].self) { group in

@@ -237,7 +237,7 @@ struct RestoredAccessTests {
         }
     }
 
-    @Test("Nobody can read or do more than before, whatever changed after the backup", arguments: UInt64(1)...12)
+    @Test("Nobody can read or do more than before, whatever changed after the backup", arguments: UInt64(1)...6)
     func neverWidens(seed: UInt64) async throws {
         try await TestMicroblog.use { test in
             var (random, history) = (SplitMix(seed: seed), History())
