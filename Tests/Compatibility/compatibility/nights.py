@@ -12,7 +12,6 @@ from servers.instances import Document
 from .club import BACKUPS, Season, snapshots
 from .cluster import Cluster
 from .federating import until
-from .filling import signed_in
 from .groups import DAY, HOUR
 from .peer import Peer
 from .pictures import square
@@ -33,8 +32,16 @@ class Nights(Season):
         pattern = r"^starling_last_trial_restore_timestamp_seconds\S* (\S+)$"
         return max((float(time) for text in texts for time in re.findall(pattern, text, re.MULTILINE)), default=0)
 
+    def is_idle(self, server: str) -> bool:
+        """The page reloads itself while its server works on a backup."""
+        headers = self.browser("ada").headers | {"Cookie": self.browser("ada").cookie_header}
+        response = self.cluster.servers[server].request("GET", "/admin/backups", headers=headers)
+        return response.status == 200 and "Refresh" not in response.headers
+
     def await_trial(self, since: int) -> None:
+        """Also waits for the rotation, which follows the trial."""
         until("a new backup passes its trial", lambda: self.last_trial() >= since)
+        until("the rotation ends", lambda: all(map(self.is_idle, self.cluster.names)))
 
     def next_day(self) -> None:
         now = self.peer.clock.now()
@@ -49,7 +56,7 @@ class Nights(Season):
     def press_button(self) -> str:
         """Returns the new backup's name."""
         before, now = self.backups(), self.peer.clock.now()
-        signed_in(self.cluster, "ada", "/admin/backups").submit("/admin/backups/make")
+        self.browser("ada").fill_in("/admin/backups", "/admin/backups/make")
         self.await_trial(now)
         (name,) = set(self.backups()) - set(before)
         return name
