@@ -20,7 +20,8 @@ struct BrowserTests {
         }
     }
 
-    @Test("a page whose server dies goes on at another one, with its place, its draft and its unanswered like")
+    @Test(
+        "a page whose server dies goes on at another one, with its place, its draft and its unanswered like", .thorough)
     func movingOn() async throws {
         try await run("moving_on.py", servers: 3, flags: ["--no-request-limits"]) {
             [String($0.pid("a") ?? 0), "http://\($0.httpAddress("b"))"]
@@ -44,7 +45,8 @@ struct BrowserTests {
         try await run("club.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
-    @Test("in its first week, a club founds a group, invites members, talks, and learns who comes to an event")
+    @Test(
+        "in its first week, a club founds a group, invites members, talks, and learns who comes to an event", .thorough)
     func firstWeek() async throws {
         try await run("first_week.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
@@ -66,7 +68,7 @@ struct BrowserTests {
         try await run("people.py", servers: 1) { _ in [Repository.url(".build/people").path] }
     }
 
-    @Test("a newcomer on a phone joins, reads 100 posts, and returns to their reading position in five ways")
+    @Test("a newcomer on a phone joins, reads 100 posts, and returns to their reading position in five ways", .thorough)
     func place() async throws {
         try await run("place.py", servers: 1, flags: ["--no-request-limits"]) { _ in [] }
     }

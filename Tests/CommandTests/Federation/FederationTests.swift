@@ -66,14 +66,9 @@ struct FederationTests {
 
     @Test(
         "come at a thousand a minute, and all are accepted, though each of our servers is killed meanwhile",
-        .timeLimit(.minutes(15)))
-    func moving() async throws { try await move(people: 300) }
-
-    @Test("are all accepted if a thousand of them come", .thorough, .timeLimit(.minutes(15)))
-    func thousandMoving() async throws { try await move(people: 1_000) }
-
-    private func move(people: Int) async throws {
-        let port = Ports.base()
+        .thorough, .timeLimit(.minutes(15)))
+    func thousandMoving() async throws {
+        let (people, port) = (1_000, Ports.base())
         try await withSite(port: port) { cluster, settings in
             let village = try python("moving.py", cluster, port: port, environment: ["PEOPLE": "\(people)"])
             for (number, name) in cluster.names.enumerated() {

@@ -73,7 +73,7 @@ struct MastodonClientTests {
         try await converse("clients", "streams.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
-    @Test("The toot client completes its scenario")
+    @Test("The toot client completes its scenario", .thorough)
     func toot() async throws {
         let path = try PythonEnvironment.program("toot", of: "clients")
         try await converse("clients", "toot_cli.py", servers: 1) { _ in [path] }

@@ -6,14 +6,8 @@ import Testing
 /// A third party's generator asks a real server everything that the description of its HTTP API allows, and much that it forbids.
 @Suite struct DescribedAPITests {
     @Test(
-        "Valid requests are accepted and answered as described, invalid ones are refused, and none fails"
-    )
-    func schemathesis() async throws { try await generateRequests(isThorough: false) }
-
-    @Test("No request fails with values at each bound, values beyond the schema, or changed policies", .thorough)
-    func bounds() async throws { try await generateRequests(isThorough: true) }
-
-    private func generateRequests(isThorough: Bool) async throws {
+        "Valid requests are accepted and answered as described, invalid ones are refused, and none fails", .thorough)
+    func bounds() async throws {
         let tool = try PythonEnvironment.program("schemathesis", of: "api")
         try await withCluster(servers: 1) { cluster in
             let address = "http://\(cluster.httpAddress("a"))"
@@ -36,10 +30,8 @@ import Testing
                 // Last: then nobody else may do much.
                 (true, ofPolicies + ["--mode", "positive"], 6), (false, lenient + ofPolicies, 6),
             ]
-            for (isPlain, flags, count) in runs.prefix(isThorough ? runs.count : 2) {
-                // Values at each bound are for the thorough run.
-                let phases =
-                    !isPlain ? "fuzzing" : isThorough ? "examples,coverage,fuzzing" : "examples,fuzzing"
+            for (isPlain, flags, count) in runs {
+                let phases = isPlain ? "examples,coverage,fuzzing" : "fuzzing"
                 var document = try #require(
                     try JSONSerialization.jsonObject(with: data) as? [String: Any],
                     "a description that is no JSON object")
