@@ -44,8 +44,10 @@ private struct State {
     func restored(at clock: UInt64, recordsStart: Bool = true) -> State {
         var next = self
         (next.now, next.start) = (clock, recordsStart ? time : nil)
+        var origin = SiteOrigin(cluster: cluster, restored: next.time)
+        origin.reach = next.start.map { RestoreReach(stateTime: $0, knownUntil: $0) }
         // The restore repeats a suspension.
-        return next.auditing("suspend").beginning(SiteOrigin(cluster: cluster, restored: next.time))
+        return next.auditing("suspend").beginning(origin)
             .auditing("restore the site").auditing("sign-in").auditing("reopen the site")
     }
 
@@ -63,7 +65,7 @@ private struct State {
 
     func history(named name: String) -> HistoryComparison.History {
         var writes = SiteWrites()
-        for (stored, space) in tuples { writes.add(stored, in: space, isLeased: false) }
+        for (stored, space) in tuples { writes.add(stored, in: space, isLeased: space == BlogSpaces.audit) }
         let history = SiteHistory(of: cluster, settings: tuples.map(\.stored.tuple.fields))
         return .init(offer: RestoreOffer(history: history, backups: [name], time: time), start: start, writes: writes)
     }
@@ -124,6 +126,18 @@ struct RestoreOfferTests {
         }
         let twins = [clock, clock + 101].map { late.restored(at: $0).posting("four") }
         #expect(choice(late, twins[0], twins[1]) == nil)
+    }
+
+    @Test("A removal is a change, also that of the newest tuple that two histories share", arguments: clocks)
+    func removals(clock: UInt64) {
+        let following = early.writing(["follow", "ada", "bea"].map { Value.string($0) }, to: BlogSpaces.relations)
+        for (site, removed) in [(early, "two"), (following, "bea"), (following.posting("more"), "bea")] {
+            let copy = site.restored(at: clock)
+            #expect(choice(site.idling(), copy.posting("a test")) == 1)
+            #expect(choice(site.deleting(removed), copy.posting("a test")) == nil)
+            #expect(choice(site.deleting(removed), site.rolledBack(at: clock).posting("a test")) == nil)
+            #expect(choice(site.posting("three"), copy.deleting(removed)) == nil)
+        }
     }
 
     @Test("Nothing is chosen between two sites, or beside a history that cannot be read")

@@ -13,12 +13,16 @@ package struct SiteWrites: Sendable {
     private static let choices: Set = [FactKind.block.rawValue, FactKind.mute.rawValue, FactKind.bookmark.rawValue]
 
     private var ids: Set<TupleID> = []
-    /// The posts and the programs' tuples that have no lease. If one is gone, somebody has removed it.
+    /// The tuples without a lease. If one is gone, somebody has removed it.
     private var lasting: [TupleID] = []
     /// The newest post, or tuple of a program.
     private var lastContent = TupleID.zero
     /// The newest write, without the changes that a restore has repeated.
     private var last = TupleID.zero
+    /// The id of the tuple that the last restore or rollback wrote. Lower ids are from the history before it.
+    private var origin = TupleID.zero
+    /// The time of the state with which a restore began, by the clock that made that state's ids.
+    private var start = WallTime.epoch
     /// Whether the history began with a restore or a rollback, and has had no write since.
     package private(set) var isUnused = false
 
@@ -28,8 +32,8 @@ package struct SiteWrites: Sendable {
     package mutating func add(_ stored: StoredTuple, in space: String, isLeased: Bool) {
         if space == BlogSpaces.settings, let origin = SiteOrigin(stored.tuple.fields) {
             // A restore writes this tuple last. It writes no posts, but repeats suspensions and blocks.
-            if origin.rolledBack == nil { last = lastContent }
-            isUnused = true
+            if origin.rolledBack == nil { (last, start) = (lastContent, origin.reach?.stateTime ?? .epoch) }
+            (self.origin, isUnused) = (stored.id, true)
         }
         let isContent =
             space == BlogSpaces.posts || !Self.siteSpaces.contains(space)
@@ -37,8 +41,7 @@ package struct SiteWrites: Sendable {
         guard isContent || Self.isByPeople(stored, in: space) else { return }
         ids.insert(stored.id)
         (last, isUnused) = (stored.id, false)
-        guard isContent else { return }
-        lastContent = stored.id
+        if isContent { lastContent = stored.id }
         if !isLeased { lasting.append(stored.id) }
     }
 
@@ -55,6 +58,10 @@ package struct SiteWrites: Sendable {
     /// Whether this state has a write or a deletion that another state of the site lacks.
     package func hasChanges(beyond other: SiteWrites) -> Bool {
         let shared = ids.lazy.filter { other.ids.contains($0) }.max() ?? .zero
-        return last > shared || other.lasting.contains { $0 <= shared && !ids.contains($0) }
+        // A deletion of the newest shared tuples lowers that id. So also ask with which tuples each history began.
+        func wasHere(_ id: TupleID) -> Bool {
+            id <= shared || id.milliseconds <= start.milliseconds || id < other.origin && !isUnused
+        }
+        return last > shared || other.lasting.contains { wasHere($0) && !ids.contains($0) }
     }
 }
