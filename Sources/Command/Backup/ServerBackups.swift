@@ -160,7 +160,11 @@ final class ServerBackups: SiteBackups {
             place: former.map { BackupPlace(folder: $0) } ?? location, history: history, plan: plan,
             formerCluster: server.origin?.cluster.description, successor: former == nil ? nil : location)
         // The lock would make a folder that is missing.
-        guard try await !rotation.place.backups().isEmpty else { return RotationResult() }
+        guard try await !rotation.place.backups().isEmpty else {
+            var result = RotationResult()
+            result.isEmptied = try await !rotation.place.files.paths("pictures", after: "").isEmpty
+            return result
+        }
         let lock = try await rotation.place.folder?.lock()
         defer { lock?.close() }
         let result = try await rotation.run(at: server.now)
@@ -172,8 +176,8 @@ final class ServerBackups: SiteBackups {
         return result
     }
 
-    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan? {
-        try await location.recordedPlan(of: history)
+    func recordedPlan(of history: SiteHistory, inFormer former: String?) async throws -> BackupPlan? {
+        try await (former.map { BackupPlace(folder: $0) } ?? location).recordedPlan(of: history)
     }
 
     func record(_ plan: BackupPlan, of history: SiteHistory) async throws {

@@ -37,7 +37,6 @@ private final class World {
         /// The number of nights that its admin chose last.
         var chosen = 7
         var trialsFail = false
-        var hadWrongClock = false
         var result = RotationResult()
 
         init(cluster: UInt64) { state = State(history: SiteHistory(of: "\(ClusterID(cluster))")) }
@@ -60,6 +59,7 @@ private final class World {
     /// The backups that the place should have, in the order in which they were made.
     private var made: [Made] = []
     private var log: [LogFile] = []
+    private var hadWrongClock = false
     private var story: [String] = []
     private var place: BackupPlace { BackupPlace(bucket) }
     private var comment: Comment { "after \(story.joined(separator: ", "))" }
@@ -83,7 +83,7 @@ private final class World {
             try await look(site, at: now)
         case 11:
             story.append("wrong clock")
-            site.hadWrongClock = true
+            hadWrongClock = true
             let jump = TimeSpan.days([1, 3, 8, 365][number(0...3)])
             try await look(site, at: number(0...2) == 0 ? now - jump : now + jump)
         case 12, 13: try await goBack(site, isImage: number(0...1) == 0)
@@ -190,7 +190,7 @@ private final class World {
         try check(site)
         let tonight = BackupPlan.numberOfNight(before: now)
         let oldest = made.first { $0.history.site == site.state.history.site }?.night ?? tonight
-        if !site.hadWrongClock { #expect((site.result.keptReason != nil) == (tonight - oldest > plan.kept), comment) }
+        if !hadWrongClock { #expect((site.result.keptReason != nil) == (tonight - oldest > plan.kept), comment) }
     }
 
     // MARK: - What must hold

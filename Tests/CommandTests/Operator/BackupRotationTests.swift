@@ -68,7 +68,7 @@ final class BackupRotationTests {
         for night in [0, 1, jump] { try await make(night) }
         #expect(try await Set(rotate(at: jump)) == [name(1), name(jump)])
         try await make(2)
-        #expect(try await Set(rotate(at: 2)) == [name(jump), name(2)])
+        #expect(try await Set(rotate(at: 2)) == [name(jump), name(2)] && result.keptReason == nil)
         try await make(3)
         #expect(try await rotate(at: 3) == [name(2), name(3)] && result.keptReason == nil)
     }
@@ -106,7 +106,7 @@ final class BackupRotationTests {
         }
         let left = [name(0), name(2), extras[1], name(3), extras[2]]
         #expect(try await rotate(at: 3) == left)
-        #expect(result.keptReason == "\(name(0)) is 3 days old. It stays for 2 more nights with a passed trial")
+        #expect(result.keptReason == "\(name(0)) is 3 days old. It stays for up to 2 more nights with a passed trial")
         for night in 4...5 { try await make(night, of: restored, passes: false) }
         #expect(try await rotate(at: 5, in: restored) == left + [name(4), name(5)])
     }
@@ -119,6 +119,31 @@ final class BackupRotationTests {
         #expect(try await rotate(at: 4, in: restored) == [0, 2, 3, 4].map(name))
         for night in 5...6 { try await make(night, of: restored) }
         #expect(try await rotate(at: 6, in: restored) == [5, 6].map(name))
+    }
+
+    @Test("A copy with a shorter plan deletes no backup of its original", arguments: [false, true])
+    func shorterPlan(isCopyFirst: Bool) async throws {
+        var original: Set<String> = []
+        for night in 0...4 { original.insert(try await make(night)) }
+        try await make(4, .extra, of: restored)
+        for night in 5...7 {
+            for isCopy in [isCopyFirst, !isCopyFirst] {
+                index += 1
+                let name = SavedBackup.name(at: time(night) + .minutes(isCopy ? 1 : 2))
+                try await bucket.make(name, of: isCopy ? restored : history, at: index)
+                if !isCopy { original.insert(name) }
+                #expect(try await original.isSubset(of: rotate(at: night, in: restored)))
+            }
+        }
+    }
+
+    @Test("After a restore, the earlier nights still count")
+    func afterRestore() async throws {
+        for night in 0...2 { try await make(night) }
+        for night in 3...4 { try await make(night, of: restored) }
+        _ = try await BackupRotation(place: place, history: restored, plan: BackupPlan(isNightly: true, kept: 3))
+            .run(at: time(4))
+        #expect(try await place.backups().map(\.name) == (2...4).map(name))
     }
 
     @Test("A site deletes no backup of another site in the same place, also if that had the same plan")
@@ -138,7 +163,7 @@ final class BackupRotationTests {
         #expect(try await rotate(at: 20, successor: successor) == [name(0), name(1)])
         try await make(21, in: successor)
         #expect(try await rotate(at: 21, successor: successor) == [name(0)])
-        #expect(result.hasBackups && result.keptReason?.hasPrefix(name(0)) == true)
+        #expect(!result.isEmptied && result.keptReason?.hasPrefix(name(0)) == true)
     }
 
     @Test("A refused deletion is reported, keeps no other file, and a locked backup keeps its pictures")

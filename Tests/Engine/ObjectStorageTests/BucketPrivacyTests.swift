@@ -1,5 +1,6 @@
 import Blobs
 @testable import ObjectStorage
+import TestReceiver
 import Testing
 
 @Suite("Buckets that strangers can read")

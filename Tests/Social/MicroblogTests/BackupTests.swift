@@ -292,6 +292,36 @@ struct BackupTests {
         }
     }
 
+    @Test("A former folder that was missing for a night is still rotated, and by its own plan if that is a later one")
+    func missingFormerFolder() async throws {
+        try await TestMicroblog.use { test in
+            let now = afternoon(test.microblog)
+            try await BackupServer(test.microblog).look(now)
+            let moved = BackupServer(test.microblog, CountedBackups(place: "/other"))
+            moved.store.change { $0.isFormerMissing = true }
+            for minutes: UInt64 in [1, 2] { try await moved.look(now + .minutes(minutes)) }
+            moved.store.change { $0.formerPlan = BackupPlan(isNightly: true, kept: 30, revision: 1) }
+            for minutes: UInt64 in [1_440, 1_441] { try await moved.look(now + .minutes(minutes)) }
+            #expect(moved.store.steps.count { $0 == "rotate /backups" } == 2)
+            #expect(moved.store.state.withLock { $0.rotatedBy?.kept } == 30)
+        }
+    }
+
+    @Test("Nightly backups that stay after their switch was turned off become a problem, and cease to be one")
+    func switchedOff() async throws {
+        try await TestMicroblog.use { test in
+            let (server, now) = (BackupServer(test.microblog), afternoon(test.microblog))
+            try await server.look(now)
+            try await server.service.set(BackupPlan(isNightly: false, kept: 2), by: try await test.signIn("alice"))
+            server.store.change { ($0.keptReason, $0.steps) = ("it is old", []) }
+            for days in [2, 3, 3] { try await server.look(now + .days(days)) }
+            #expect(try await server.health.facts.keptLonger != nil && server.store.steps == ["rotate"])
+            server.store.change { ($0.keptReason, $0.backups) = (nil, []) }
+            try await server.look(now + .days(4))
+            #expect(try await server.health.facts.keptLonger == nil)
+        }
+    }
+
     @Test("A server that misses an old backup does not remove the record of a newer one")
     func newer() async throws {
         try await TestMicroblog.use { test in

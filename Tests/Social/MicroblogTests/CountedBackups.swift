@@ -24,6 +24,8 @@ final class CountedBackups: SiteBackups {
         var recorded: BackupPlan?
         var rotatedBy: BackupPlan?
         var keptReason: String?
+        var formerPlan: BackupPlan?
+        var isFormerMissing = false
         var members = ["a": "1", "b": "2"]
     }
 
@@ -84,10 +86,12 @@ final class CountedBackups: SiteBackups {
         change { ($0.steps, $0.rotatedBy) = ($0.steps + [former.map { "rotate \($0)" } ?? "rotate"], plan) }
         try await wait(while: \.rotationHangs)
         var result = RotationResult()
-        result.keptReason = state.withLock { $0.keptReason }
+        (result.keptReason, result.isEmptied) = state.withLock { ($0.keptReason, !$0.isFormerMissing) }
         return result
     }
-    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan? { state.withLock { $0.recorded } }
+    func recordedPlan(of history: SiteHistory, inFormer former: String?) async throws -> BackupPlan? {
+        state.withLock { former == nil ? $0.recorded : $0.formerPlan }
+    }
     func record(_ plan: BackupPlan, of history: SiteHistory) async throws {
         try state.withLock { if $0.fails { throw Full() } else { $0.recorded = plan } }
     }

@@ -36,7 +36,7 @@ final class OneBackup: SiteBackups {
     func rotate(_ history: SiteHistory, by plan: BackupPlan, inFormer former: String?) async throws -> RotationResult {
         RotationResult()
     }
-    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan? { nil }
+    func recordedPlan(of history: SiteHistory, inFormer former: String?) async throws -> BackupPlan? { nil }
     func record(_ plan: BackupPlan, of history: SiteHistory) async throws {}
     func copyLog(of history: SiteHistory, beside saved: Backup?, isFinal: Bool) async throws -> LogCopyState {
         .current

@@ -27,11 +27,11 @@ struct BackupRotation {
         }
         // Only backups that stay, and that can be read now, replace others.
         let (staying, pictures) = await sound(
-            all.filter { !$0.isReplaced(by: all + later, nights: plan.kept) }, in: place)
+            all.filter { !$0.isReplaced(by: all + later, nights: plan.kept, in: history) }, in: place)
         later += staying
         var (kept, refusal): ([RetainedBackup], (any Error)?) = ([], nil)
         for old in all {
-            guard old.isReplaced(by: later, nights: plan.kept) else {
+            guard old.isReplaced(by: later, nights: plan.kept, in: history) else {
                 kept.append(old)
                 continue
             }
@@ -50,7 +50,7 @@ struct BackupRotation {
             refusal = refusal ?? error
         }
         try Task.checkCancellation()
-        result.hasBackups = !kept.isEmpty
+        result.isEmptied = kept.isEmpty
         result.keptReason =
             refusal.map { "a file cannot be deleted: \($0)" }
             ?? catalog.failure.map { "a backup cannot be read: \($0)" } ?? delay(of: kept, beside: later, at: now)
@@ -70,17 +70,19 @@ struct BackupRotation {
 
     /// Says why the first backup is older than the manual promises; nil if it is not.
     private func delay(of kept: [RetainedBackup], beside later: [RetainedBackup], at now: WallTime) -> String? {
-        // Without nightly backups, those by hand are meant to stay.
-        let dated = kept.filter { $0.saved.time <= now && (plan.isNightly || $0.saved.kind != .byHand) }
+        // Without nightly backups, those by hand are meant to stay. Releases before 0.7.0 named them like nightly ones.
+        let dated = kept.filter { one in
+            let isByHand = one.saved.kind == .byHand || one.saved.trial == .unknown && kept.count <= plan.kept
+            return one.saved.time <= now && (plan.isNightly || !isByHand)
+        }
         let first = dated.filter { !dated.contains(where: $0.isLater) }.min { $0.saved.time < $1.saved.time }
-        guard let first,
-            case let days = BackupPlan.numberOfNight(before: now) - BackupPlan.numberOfNight(before: first.saved.time),
-            days > plan.kept
-        else { return nil }
-        let nights = first.missingNights(among: later, of: plan.kept)
+        guard let first else { return nil }
+        let days = BackupPlan.nights(from: first.earliestTime(before: now), to: now)
+        guard days > plan.kept else { return nil }
+        let nights = plan.kept - RetainedBackup.passedNights(first.successors(among: later, in: history))
         let end =
             plan.isNightly
-            ? "It stays for \(nights, "more night") with a passed trial"
+            ? "It stays for up to \(nights, "more night") with a passed trial"
             : "Only nightly backups replace it: switch them on, or delete it"
         return "\(first.saved.name) is \(days) days old. \(end)"
     }

@@ -31,29 +31,40 @@ struct RetainedBackup: Sendable {
         return former.mayBelong(to: history) && former.index < item.index && !other.earlier.contains(id)
     }
 
+    /// The earliest time at which it can have been made. A clock that was behind has dated it before its predecessors.
+    func earliestTime(before now: WallTime) -> WallTime {
+        let times = earlier.compactMap { SavedBackup.time(ofName: String($0.prefix { $0 != " " })) }
+        return max(saved.time, times.filter { $0 <= now }.max() ?? .epoch)
+    }
+
     /// Whether this backup may go: once `nights` later nights have passed their trial, or once as many of its own kind replace it.
-    /// - Parameter others: sound backups of the site.
-    func isReplaced(by others: [RetainedBackup], nights: Int) -> Bool {
-        guard missingNights(among: others, of: nights) > 0 else { return true }
-        let peers = successors(among: others).filter(isPeer)
+    /// - Parameters:
+    ///   - others: sound backups of the site.
+    ///   - present: the history of the server that asks.
+    func isReplaced(by others: [RetainedBackup], nights: Int, in present: SiteHistory) -> Bool {
+        let later = successors(among: others, in: present)
+        guard Self.passedNights(later) < nights else { return true }
+        let peers = later.filter(isPeer)
         guard saved.kind == .byHand else { return peers.count >= nights }
         // Many presses of the button must not replace the backups of earlier days.
         let sameNight = peers.count { $0.night == night && $0.history == history }
         return max(Set(peers.map(\.night)).count, sameNight) >= nights
     }
 
-    /// The number of nights that must still pass their trial.
-    func missingNights(among others: [RetainedBackup], of nights: Int) -> Int {
-        let passed = successors(among: others).filter { $0.saved.kind == .nightly && $0.saved.trial == .passed }
-        return nights - Set(passed.map(\.night)).count
+    static func passedNights(_ backups: [RetainedBackup]) -> Int {
+        Set(backups.filter { $0.saved.kind == .nightly && $0.saved.trial == .passed }.map(\.night)).count
     }
 
-    /// The later backups. Those of another copy of the site count only from the time at which this one's history has ended.
-    private func successors(among others: [RetainedBackup]) -> [RetainedBackup] {
+    /// The later backups that count. A restored copy may run beside its original, with other trials and a shorter plan.
+    func successors(among others: [RetainedBackup], in present: SiteHistory) -> [RetainedBackup] {
         let own = others.filter { $0.history == history }
-        return others.filter { other in
-            other.isLater(than: self) && (other.history == history || !own.contains { $0.isLater(than: other) })
-        }
+        func isOutlasted(_ other: RetainedBackup) -> Bool { own.contains { $0.isLater(than: other) } }
+        let later = others.filter { $0.isLater(than: self) && ($0.history == history || !isOutlasted($0)) }
+        guard history != present else { return later }
+        // A history that goes on would have made a backup between two of the present nights.
+        let ofPresent = others.filter { $0.history == present }
+        let hasEnded = Self.passedNights(ofPresent) >= 2 && !ofPresent.contains(where: isOutlasted)
+        return hasEnded ? later : later.filter { $0.history == present }
     }
 
     /// Backups by hand replace only each other, and so do those without a passed trial.

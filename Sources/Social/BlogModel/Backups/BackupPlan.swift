@@ -67,6 +67,11 @@ package struct BackupPlan: Equatable, Sendable {
         (Int64(time.seconds) + Int64(secondsEast(at: time)) - 3 * hour) / day
     }
 
+    /// The number of nights that have begun between two times.
+    package static func nights(from start: WallTime, to end: WallTime) -> Int {
+        Int(numberOfNight(before: end) - numberOfNight(before: start))
+    }
+
     /// This machine's difference from UTC at this time.
     package static func secondsEast(at now: WallTime) -> Int {
         var (seconds, parts) = (time_t(now.seconds), tm())

@@ -17,7 +17,7 @@ package final class BackupMaker: BlogService {
         var schedule = BackupSchedule()
         /// Why some backups cannot be read, by their names.
         var damaged: [String: String] = [:]
-        /// The night in which the former folders were last rotated.
+        /// The last night with a rotation that no backup caused.
         var tidied = WallTime.epoch
         /// The plan that was last compared with the place's.
         var compared: (history: SiteHistory, plan: BackupPlan)?
@@ -91,6 +91,14 @@ package final class BackupMaker: BlogService {
         }
         guard record.unfinished != nil || kind != nil else {
             if isNightly, BackupSchedule.hasTonights(survey.backups, at: now) { try await tidy(record, history, now) }
+            // Without nightly backups, no rotation would report those that stay.
+            let isOverdue = survey.backups.contains {
+                $0.kind != nil && $0.kind != .byHand && BackupPlan.nights(from: $0.time, to: now) > plan.kept
+            }
+            if !plan.isNightly, isOverdue || record.keptReason != nil, isFirstLook(at: now), enter() {
+                defer { leave() }
+                try await finish(history)
+            }
             return
         }
         guard enter() else { return }
@@ -186,20 +194,26 @@ package final class BackupMaker: BlogService {
         try await place.update(history) { [keptReason] in ($0.unfinished, $0.keptReason) = (nil, keptReason) }
     }
 
+    /// True once a night.
+    private func isFirstLook(at now: WallTime) -> Bool {
+        let night = BackupSchedule.night(before: now)
+        return state.withLock { exchange(&$0.tidied, with: night) } != night
+    }
+
     /// Rotates the former folders, once a night.
     private func tidy(_ record: PlaceRecord, _ history: SiteHistory, _ now: WallTime) async throws {
-        let night = BackupSchedule.night(before: now)
-        guard !record.formerFolders.isEmpty, state.withLock({ exchange(&$0.tidied, with: night) }) != night
-        else { return }
-        let plan = try await backups.planAgreedWithPlace(in: history)
+        guard !record.formerFolders.isEmpty, isFirstLook(at: now) else { return }
         var (emptied, reasons): ([String], [String]) = ([], [])
         for folder in record.formerFolders {
-            let rotation = Task { [store] in try await store.rotate(history, by: plan, inFormer: folder) }
+            let rotation = Task { [store, backups] in
+                try await backups.keepPlan(store.recordedPlan(of: history, inFormer: folder))
+                return try await store.rotate(history, by: backups.planAgreedWithPlace(in: history), inFormer: folder)
+            }
             let reason: String?
             switch await rotation.result(within: .seconds(600)) {
             case .success(let result)?:
                 reason = result.keptReason
-                if !result.hasBackups, reason == nil { emptied.append(folder) }
+                if result.isEmptied, reason == nil { emptied.append(folder) }
             case .failure(let error)?: reason = "\(error)"
             case nil: reason = "it does not answer"
             }

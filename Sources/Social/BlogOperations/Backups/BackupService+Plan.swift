@@ -54,7 +54,9 @@ extension BackupService {
     /// The plan by which this server's place may be rotated. The place remembers it for servers that are put back to an image.
     func planAgreedWithPlace(in history: SiteHistory) async throws -> BackupPlan {
         guard let store else { return try await plan() }
-        let recorded = try await store.answer(within: timeout) { try await store.recordedPlan(of: history) }
+        let recorded = try await store.answer(within: timeout) {
+            try await store.recordedPlan(of: history, inFormer: nil)
+        }
         guard let chosen = try await keepPlan(recorded) else { return defaultPlan }
         if chosen != recorded {
             // A full place cannot record the shorter plan that makes room in it.

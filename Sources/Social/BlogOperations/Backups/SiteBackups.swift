@@ -19,7 +19,8 @@ package struct PlaceSurvey: Equatable, Sendable {
 
 /// What a rotation leaves in a place.
 package struct RotationResult: Equatable, Sendable {
-    package var hasBackups = false
+    /// Whether the site is known to have no backup left there. A folder whose disk is missing may have some.
+    package var isEmptied = false
     /// Why backups or their files stay longer than planned; nil if none do.
     package var keptReason: String?
     /// Why some backups cannot be read, by their names.
@@ -62,8 +63,8 @@ package protocol SiteBackups: SiteRestores {
     /// Deletes the backups that later ones have replaced, and the pictures and the log that only these need.
     /// - Parameter former: a folder that the settings no longer name, to rotate that instead of the place.
     func rotate(_ history: SiteHistory, by plan: BackupPlan, inFormer former: String?) async throws -> RotationResult
-    /// The newest plan that the place has recorded for the site.
-    func recordedPlan(of history: SiteHistory) async throws -> BackupPlan?
+    /// The newest plan that the place, or a former folder, has recorded for the site.
+    func recordedPlan(of history: SiteHistory, inFormer former: String?) async throws -> BackupPlan?
     func record(_ plan: BackupPlan, of history: SiteHistory) async throws
 
     /// Copies the new entries of the log beside the backups, with their pictures.

@@ -59,7 +59,7 @@ struct BackupPages: PageArea {
         view.copiesLog = logCopy?.isCurrent == true && view.logFailure == nil && facts.openBucket == nil
         view.tried = health.tried.map { Decision.text(ofTime: $0) }
         (view.keptReason, view.refusal) = (facts.keptLonger, facts.openBucket)
-        let failures = [facts.backupError, facts.logCopyError, facts.trialError, facts.openBucket]
+        let failures = [facts.backupError, facts.logCopyError, facts.trialError, facts.openBucket, facts.keptLonger]
         view.isDegraded = age.isOld || failures.contains { $0 != nil }
         (view.isLost, view.isByHand) = (health.isLost, health.last.map { $0.place == nil } ?? false)
         (view.isRolledBack, view.mayAcceptDisk) = (facts.isRolledBack, facts.isOnSameDisk)
