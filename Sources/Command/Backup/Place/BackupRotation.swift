@@ -84,7 +84,7 @@ struct BackupRotation {
             plan.isNightly
             ? "It stays for up to \(nights, "more night") with a passed trial"
             : "Only nightly backups replace it: switch them on, or delete it"
-        return "\(first.saved.name) is \(days) days old. \(end)"
+        return "\(first.saved.name) is \(days, "day") old. \(end)"
     }
 
     private func clusters(in catalog: BackupCatalog) -> Set<String> {

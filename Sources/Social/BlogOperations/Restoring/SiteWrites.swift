@@ -10,7 +10,6 @@ package struct SiteWrites: Sendable {
     private static let siteSpaces = Set(Records.all.map(\.space))
     /// An admin causes these entries just by looking at a restored site.
     private static let ignoredAudit: Set = ["sign-in", "restore the site", "reopen the site"]
-    private static let choices: Set = [FactKind.block.rawValue, FactKind.mute.rawValue, FactKind.bookmark.rawValue]
 
     private var ids: Set<TupleID> = []
     /// The tuples without a lease. If one is gone, somebody has removed it.
@@ -49,7 +48,11 @@ package struct SiteWrites: Sendable {
         switch space {
         case BlogSpaces.accounts, BlogSpaces.limited, BlogSpaces.relations, BlogSpaces.reports, BlogSpaces.topics: true
         case BlogSpaces.credentials: PasswordRecord.layout.matches(stored.tuple.fields)
-        case BlogSpaces.own: choices.contains(stored.tuple.fields.first?.text ?? "")
+        case BlogSpaces.own:
+            switch Fact(stored.tuple.fields) {
+            case .block?, .mute?, .bookmark?: true
+            default: false
+            }
         case BlogSpaces.audit: !ignoredAudit.contains(AuditRecord(stored)?.what ?? "")
         default: false
         }
