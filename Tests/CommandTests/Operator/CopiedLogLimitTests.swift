@@ -13,7 +13,7 @@ struct CopiedLogLimitTests {
         let freeBytes = 2 * LogOptions().freeBytesKept
         let table = """
             | --- | ---: |
-            | log and media of one history since its newest backup, and as much before it | \(size(limits.bytes)) |
+            | log and media of one history since its newest backup, and as much before its newest one that has not failed a trial | \(size(limits.bytes)) |
             | disk space that the copy leaves free | \(size(Int(freeBytes))) |
             | minutes after which an idle site writes an empty file | \(limits.idlePause.wholeMinutes) |
             | small files that are merged into one | \(limits.piecesPerMerge) |

@@ -16,7 +16,8 @@ extension FuzzTarget {
                 "TupleSpace.StateBuild.readPolicy(_:)", "TupleSpace.StateBuild.readToken(_:)",
                 "TupleSpace.StateBuild.readReservation(_:)", "TupleSpace.StateBuild.readFailureTuples(_:)",
                 "TupleSpace.StateBuild.requireAscending(_:after:upTo:at:)", "TupleSpace.StateBuild.finish(_:)",
-                "TupleSpace.SnapshotTuples.consume(_:_:)", "TupleSpace.StateBuild.readSeat(_:)",
+                "TupleSpace.SnapshotTuples.consume(_:_:)", "TupleSpace.SnapshotTuples.consumeStored(_:_:)",
+                "TupleSpace.StateBuild.readSeat(_:)",
                 "TupleSpace.JobSeat.init(from:)",
             ],
             // A snapshot says how many tuples will come, and room for so many is made at once, at most for 4,194,304.
