@@ -113,4 +113,4 @@ def main(script: str, description: str, full: Plan, default: Plan) -> int:
     for number in (signal.SIGINT, signal.SIGTERM):
         signal.signal(number, signal.default_int_handler)
     pool.run(pending, digest, durations(), options.cores, report.show_progress)
-    return 0 if report.finish(left_out, [job for job in all_jobs if is_default and job not in jobs]) else 1
+    return 0 if report.finish(left_out, [job for job in all_jobs if is_default and job not in default_jobs + added]) else 1
