@@ -56,8 +56,8 @@ def application_job(name: str, program: str, needs: tuple[str, ...]) -> Job:
 def client_jobs() -> list[Job]:
     jobs = [replace(python_tests("clients/python", "Tests/Clients/python/tests"), kind=Kind.WAITING, is_timed=True)]
     for part in parts_of("Tests/Clients/run"):
-        # Python's other two players run the same code for jobs, so script/verify has them.
-        players = " python javascript swift" if part == "jobs" else ""
+        # Python's other two players share most of their code with the first, so only `outage` has them. script/verify has the rest.
+        players = "" if part == "outage" else " python javascript swift"
         command = f"Tests/Clients/run {PROGRAM} --part {part}{players}"
         # Dozens of clients start at once. While servers die, their locks must be renewed within seconds.
         jobs.append(Job(f"clients/guarantees/{part}", command, Kind.LOAD, PROGRAMS, is_timed=part != "jobs", has_tests=True))

@@ -67,8 +67,9 @@ def server_jobs() -> list[Job]:
     commands["sign-in/browser"] = f"Tests/SignIn/run {PROGRAM} --part browser"
     jobs = [Job(name, command, needs=RELEASE) for name, command in commands.items()]
     jobs += [full_plan.application_job(name, PROGRAM, RELEASE) for name in full_plan.SLOW_APPLICATIONS]
-    command = f"Tests/Clients/run {PROGRAM} --part jobs python-asyncio python-zeromq"
-    jobs.append(Job("clients/guarantees/python", command, Kind.LOAD, RELEASE, has_tests=True))
+    for part in ("jobs", "deaths"):
+        command = f"Tests/Clients/run {PROGRAM} --part {part} python-asyncio python-zeromq"
+        jobs.append(Job(f"clients/guarantees/python-{part}", command, Kind.LOAD, RELEASE, is_timed=part != "jobs", has_tests=True))
     # The last release that copied no log.
     former = "54ea7d5a"
     command = f'old=$({UNPACK} {former}) && script/chaos --community --loss upgrade --program {PROGRAM} --old-program "$old"'

@@ -28,7 +28,7 @@ struct BrowserTests {
         }
     }
 
-    @Test("six people exchange 60 messages while the leader dies, and each sees all, once and in order")
+    @Test("three people exchange 30 messages while the leader dies, and each sees all, once and in order")
     func chat() async throws {
         try await run("chat.py", servers: 3) { cluster in
             cluster.names.map { "\($0),http://\(cluster.httpAddress($0)),\(cluster.pid($0) ?? 0)" }

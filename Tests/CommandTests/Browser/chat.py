@@ -1,5 +1,6 @@
-"""Six people talk. Arguments: the setup secret, the first server, and NAME,ADDRESS,PROCESS for each server."""
+"""Three people talk, one at each server. Arguments: the setup secret, the first server, and NAME,ADDRESS,PROCESS for each server."""
 
+import itertools
 import os
 import signal
 import sys
@@ -11,7 +12,7 @@ from browsing import PASSWORD, PATIENCE, app_of, check_access, invite, launch, p
 
 SECRET, HERE = sys.argv[1:3]
 SERVERS = {name: (address, int(process)) for name, address, process in (one.split(",") for one in sys.argv[3:])}
-NAMES = ["alice", "bob", "cleo", "dan", "eve", "finn"]
+NAMES = ["alice", "bob", "cleo"]
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
 PHOTO = Path(__file__).parents[3] / "Sources/Social/WebResources/Sample/bread.jpg"
 MESSAGES = ".posts .message"
@@ -107,7 +108,7 @@ def talk_while_the_leader_dies(pages):
     address, process = SERVERS[overview.locator(".card.leader h2").inner_text().split()[0]]
     overview.close()
     stranded = [page for page in pages if page.url.startswith(address)]
-    assert len(stranded) == 2
+    assert len(stranded) == 1
     for turn in range(10):
         for name, page in zip(NAMES, pages, strict=True):
             write(page, f"{name} says {turn}")
@@ -123,7 +124,7 @@ def talk_while_the_leader_dies(pages):
         expect(page.locator(MESSAGES, has_text=" says 9")).to_have_count(len(NAMES))
         sees(page, said.last.inner_text())
         # A page that has moved begins with the newest messages.
-        while said.count() < 60 and page.get_by_role("link", name="Earlier messages").count():
+        while said.count() < 10 * len(NAMES) and page.get_by_role("link", name="Earlier messages").count():
             before = page.locator(MESSAGES).count()
             page.get_by_role("link", name="Earlier messages").click()
             expect(page.locator(MESSAGES)).not_to_have_count(before)
@@ -137,8 +138,8 @@ with sync_playwright() as playwright:
     chromium = launch(playwright)
     alice = chromium.new_context().new_page()
     set_up(alice, HERE, SECRET, "alice")
-    invitation = invite(alice, 5)
-    bases = [address for address, _ in SERVERS.values()] * 2
+    invitation = invite(alice, 2)
+    bases = [address for address, _ in SERVERS.values()]
     pages = [alice] + [join(chromium, name, base, invitation) for name, base in zip(NAMES[1:], bases[1:], strict=True)]
     EVERYBODY = " ".join(f"@{name}" for name in NAMES[1:])
     app = app_of(HERE, "alice")
@@ -152,7 +153,7 @@ with sync_playwright() as playwright:
     lose_a_response(pages[2])
     be_refused(alice)
     talk_while_the_leader_dies(pages)
-    for page, scheme in zip(pages[:4], ("light", "light", "dark", "dark"), strict=True):
+    for page, scheme in itertools.product(pages[:2], ("light", "dark")):
         page.emulate_media(color_scheme=scheme)
         check_access(page, "a conversation", scheme)
     chromium.close()

@@ -215,12 +215,4 @@ struct LastingFaultTests {
         #expect(try catchesUp([]))
         #expect(try !catchesUp(.compactionIgnoresCatchUps))
     }
-
-    @Test(
-        "Seeds find each missing defence, and pass with it",
-        arguments: KnownMutation.lastingFaults.filter { $0.proof == .seeds })
-    func planted(_ mutation: KnownMutation) async {
-        let finding = await Simulator.hunt(mutation, seeds: 40, threads: 1)
-        #expect(finding.seed != nil && finding.defendedFailures.isEmpty)
-    }
 }

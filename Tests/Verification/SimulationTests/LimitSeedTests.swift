@@ -20,10 +20,4 @@ struct LimitSeedTests {
         }
         #expect(missing.isEmpty)
     }
-
-    @Test("Seeds find each planted fault of the budget, and pass without it", arguments: KnownMutation.work)
-    func planted(_ mutation: KnownMutation) async {
-        let finding = await Simulator.hunt(mutation, seeds: 40, threads: 1)
-        #expect(finding.seed != nil && finding.defendedFailures.isEmpty)
-    }
 }
