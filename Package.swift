@@ -286,6 +286,7 @@ let commandTests = [
         "Adaptor/last_version.py", "Microblog/conversation.py", "Microblog/mastodon_arrangements.py",
         "Microblog/mastodon_daily.py", "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py",
         "Microblog/people.py", "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py",
+        "Browser/chat.py",
         "Browser/journey.py", "Browser/browsing.py", "Browser/outages.py", "Browser/frame.py", "Browser/first_week.py",
         "Microblog/events.py", "Microblog/mastodon_club.py", "Browser/second_factors.py", "Browser/club.py",
         "Browser/people.py", "Browser/composing.py", "Browser/place.py", "Browser/reading.py", "Browser/moving_on.py",
