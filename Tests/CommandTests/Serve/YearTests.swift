@@ -37,8 +37,7 @@ import Waiting
         site.address = "http://new.example"
         for day in [112, 140, 168] { try await site.skip(to: day) }
         try await site.expectRedirection(of: post)
-        // Those of earlier stays were over a week old.
-        try await eventually("one backup is left") { site.backups.count == 1 }
+        #expect(site.backups.count { !$0.contains("extra") } == 6, "each stay counts as one night")
         let firstBackups = site.backups
 
         feed = try await site.feed()
@@ -62,8 +61,9 @@ import Waiting
         }
         try await site.expectPicture(picture)
         try await site.expectRedirection(of: post)
-        try await eventually("the backups from before the restore have gone, too") { site.backups.count == 1 }
-        #expect(site.backups != firstBackups)
+        try await eventually("seven nights have replaced the backups from before the restore") {
+            site.backups.count == 7 && Set(site.backups).isDisjoint(with: firstBackups)
+        }
         for backup in site.backups { try await site.run(["operator", "snapshot", "inspect", "backups/\(backup)"]) }
     }
 }
