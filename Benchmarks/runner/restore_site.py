@@ -56,6 +56,8 @@ def back_up(cluster: Cluster, backups: Path) -> dict[str, str]:
 
 def await_copy(cluster: Cluster, backups: Path) -> None:
     """Waits until the copied log has the last entry that the first server has now."""
+    # A server publishes its metrics twice a second.
+    time.sleep(1)
     index = cluster.metrics(FIRST)["starling_log_last_index"]
 
     def is_copied() -> bool:

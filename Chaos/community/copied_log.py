@@ -46,5 +46,7 @@ def lasting_files(backups: Path) -> dict[Path, bytes]:
 
 def await_copy(server: Server, backups: Path) -> None:
     """Waits until the copy has reached the last entry that the server has now."""
+    # A server publishes its metrics twice a second.
+    server.watch.sleep(1)
     index = server.metric("log_last_index")
     server.watch.until(f"the log is copied up to index {index:.0f}", lambda: any(piece.last >= index for piece in pieces(backups)))

@@ -1,6 +1,7 @@
 """Backups that fail, are damaged or are missing, a rollback, and a restore."""
 
 import shutil
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -40,6 +41,8 @@ def keep_two_nights(site: Site) -> None:
 def write_and_copy(site: Site, backups: Path) -> list[Path]:
     """Returns the pieces of the copied log that have the new entry. Their names have the last and the first index."""
     require(write(site), "a write was refused")
+    # A server publishes its metrics twice a second.
+    time.sleep(1)
     index = site.metrics()["starling_log_last_index"]
 
     def pieces() -> list[Path]:
