@@ -23,7 +23,7 @@ struct BackupAccidentTests {
 }
 
 private final class World {
-    /// What an image or a backup has of a site.
+    /// A site's state, as an image or a backup has it.
     struct State {
         var history: SiteHistory
         var index: UInt64 = 0

@@ -137,6 +137,16 @@ final class BackupRotationTests {
         }
     }
 
+    @Test("A read error does not make an original look ended", arguments: [".index", ".earlier"])
+    func unreadableOriginal(ending: String) async throws {
+        try await make(0)
+        for night in 1...2 { try await make(night, of: restored) }
+        try await make(3, passes: false)
+        bucket.unreadable.withLock { $0 = name(3) + ending }
+        _ = try? await rotate(at: 3, in: restored)
+        #expect(try await place.backups().map(\.name) == (0...3).map(name))
+    }
+
     @Test("After a restore, the earlier nights still count")
     func afterRestore() async throws {
         for night in 0...2 { try await make(night) }

@@ -12,6 +12,8 @@ final class BucketInMemory: BackupFiles {
     /// The beginnings of the paths that cannot be deleted.
     let locked = Mutex<[String]>([])
     let isUnreadable = Mutex(false)
+    /// A file of which only the beginning can be read.
+    let unreadable = Mutex("")
     /// With so many backups, it takes no more files.
     let capacity = Mutex(Int.max)
     /// The action of another server, which runs after this one has listed the backups.
@@ -25,6 +27,7 @@ final class BucketInMemory: BackupFiles {
         return files.withLock { $0.filter { $0.key.hasPrefix("starling-") }.mapValues(\.count) }
     }
     func content(of path: String, upTo count: Int?) async throws -> [UInt8]? {
+        if count == nil, unreadable.withLock({ $0 }) == path { throw CLIError(.failed, "unreadable") }
         if isUnreadable.withLock({ $0 }) { throw CLIError(.failed, "unreadable") }
         return files.withLock { $0[path].map { Array($0.prefix(count ?? .max)) } }
     }

@@ -39,6 +39,7 @@ extension OneBackup {
     }
     func offers() async throws -> RestoreOffers {
         restores.withLock { $0.readings += 1 }
+        // This polls, so that a test can end the wait by a change of the state.
         while restores.withLock({ $0.isSlow }) { try await Task.sleep(for: .milliseconds(10)) }
         return restores.withLock { $0.offers }
     }

@@ -18,20 +18,21 @@ struct BackupRotation {
     /// A file that cannot be deleted does not keep the others, because a bucket may lock single files for some time.
     func run(at now: WallTime) async throws -> RotationResult {
         let before = try await BackupCatalog(of: place)
-        let all = await own(in: before, of: place)
+        let all = try await own(in: before, of: place)
         var later: [RetainedBackup] = []
         if let successor {
-            let found = await own(in: try await BackupCatalog(of: successor), of: successor)
+            let found = try await own(in: BackupCatalog(of: successor), of: successor)
             let known = Set(all.map(\.id))
             later = await sound(found.filter { !known.contains($0.id) }, in: successor).backups
         }
         // Only backups that stay, and that can be read now, replace others.
-        let (staying, pictures) = await sound(
-            all.filter { !$0.isReplaced(by: all + later, nights: plan.kept, in: history) }, in: place)
+        let due = Set(all.filter { $0.isReplaced(by: all + later, nights: plan.kept, in: history) }.map(\.id))
+        let (staying, pictures) = await sound(all.filter { !due.contains($0.id) }, in: place)
         later += staying
         var (kept, refusal): ([RetainedBackup], (any Error)?) = ([], nil)
         for old in all {
-            guard old.isReplaced(by: later, nights: plan.kept, in: history) else {
+            // A backup that cannot be read still shows that its history goes on, so both verdicts must agree.
+            guard due.contains(old.id), old.isReplaced(by: later, nights: plan.kept, in: history) else {
                 kept.append(old)
                 continue
             }
@@ -93,7 +94,7 @@ struct BackupRotation {
     }
 
     /// The backups that the site's servers have made. A backup with a damaged header names no site, and nobody can use it, so it goes in its turn.
-    private func own(in catalog: BackupCatalog, of place: BackupPlace) async -> [RetainedBackup] {
+    private func own(in catalog: BackupCatalog, of place: BackupPlace) async throws -> [RetainedBackup] {
         let clusters = clusters(in: catalog)
         var found = catalog.damaged.map { RetainedBackup($0) }
         for item in catalog.items {
@@ -101,8 +102,7 @@ struct BackupRotation {
                 $0.site == history.site && [history.founded, .epoch].contains($0.founded)
             }
             guard isOfSite ?? clusters.contains(item.cluster) else { continue }
-            // A list that cannot be read only delays deletions.
-            let earlier = item.saved.trial == .unknown ? nil : try? await place.backups(before: item.saved.name)
+            let earlier = item.saved.trial == .unknown ? nil : try await place.backups(before: item.saved.name)
             found.append(
                 RetainedBackup(
                     item.saved, item: item, history: catalog.history(of: item), earlier: earlier ?? []))

@@ -16,7 +16,7 @@ struct OfferSearch {
     /// Is told of each step that may take long.
     var tell: (String) -> Void = { _ in }
 
-    /// Only its contents tell the history of a backup that somebody saved by hand, or that a release before 0.6.0 made.
+    /// This reads each backup whose index names no history: those that people saved, and those of releases before 0.6.0.
     func ends() async throws -> [HistoryEnd] {
         var histories: [String: SiteHistory] = [:]
         for item in catalog.items where item.recorded == nil && catalog.items.count > 1 {
@@ -76,7 +76,7 @@ struct OfferSearch {
     }
 }
 
-/// What one pass through a snapshot file finds out about its site.
+/// The facts about a site that one pass through a snapshot file yields.
 struct ScannedState: Sendable {
     let site: SiteSummary
     let writes: SiteWrites
