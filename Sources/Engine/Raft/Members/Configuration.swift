@@ -60,7 +60,7 @@ public struct Configuration: Equatable, Sendable {
     }
 
     /// The highest feature level of this version: see `FeatureLevels`. A new cluster begins at level 1, which its first leader raises.
-    public static let supportedFeatureLevel: UInt32 = 13
+    public static let supportedFeatureLevel: UInt32 = 14
     /// The feature level of the first release.
     static let releasedFeatureLevel: UInt32 = 5
 

@@ -80,8 +80,11 @@ public enum FeatureLevels {
     /// A status also says how well its sender is placed to lead, the lease time, and what is wrong with the sender.
     public static let standings: UInt32 = 13
 
+    /// A server's transaction can end tokens: see `TokenRevocation`.
+    public static let revocations: UInt32 = 14
+
     /// The highest level that any feature needs, including those of the microblog.
-    public static let highest: UInt32 = 13
+    public static let highest: UInt32 = 14
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.

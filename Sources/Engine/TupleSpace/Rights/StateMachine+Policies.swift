@@ -34,10 +34,15 @@ extension StateMachine {
 
     mutating func removeToken(_ digest: TokenDigest, _ command: CommandView) -> Outcome {
         guard command.who.isAdmin else { return .failed(.notAdmin) }
-        guard rights.remove(digest) else { return .noMatch }
+        return remove(token: digest) ? .done : .noMatch
+    }
+
+    /// - Returns: whether there was such a token.
+    mutating func remove(token digest: TokenDigest) -> Bool {
+        guard rights.remove(digest) else { return false }
         note(.token, 0)
         mix(digest)
-        return .done
+        return true
     }
 
     private mutating func mix(_ digest: TokenDigest) {

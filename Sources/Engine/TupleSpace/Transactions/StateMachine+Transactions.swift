@@ -54,7 +54,8 @@ extension StateMachine {
                 let taken = takeOut(id, .session, caller: caller)
                 encode(taken, into: &reply)
                 held = id
-            case .write(let id, let space, let tuple, let lease, let delay, let isByClock):
+            case .write(let id, let space, let tuple, let asked, let delay, let isByClock):
+                let lease = revokeTokens(by: tuple, in: space, caller: caller) ? 0 : asked
                 if lease != 0, delay == 0 { offered.append(id) }
                 if lease != 0, delay > 0 { hidden.append((id, delay, isByClock)) }
                 let position = write(id, space, tuple, lease, caller: caller, payer: plan.payer)
