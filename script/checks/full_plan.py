@@ -72,6 +72,7 @@ def client_jobs() -> list[Job]:
 def server_jobs() -> list[Job]:
     commands = {
         "framing": f"Tests/Framing/run {PROGRAM} --seeds {FRAMING_SEEDS}",
+        "access/quick": f"Tests/Access/run {PROGRAM} --quick",
         "audience/drafts": f"Tests/Audience/run {PROGRAM} --part drafts",
         "club/month": f"Tests/Club/run {PROGRAM}",
         "club/term": f"Tests/Club/run {PROGRAM} --part term",

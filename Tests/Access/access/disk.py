@@ -1,0 +1,1 @@
+../../../Chaos/community/disk.py

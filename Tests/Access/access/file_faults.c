@@ -1,0 +1,1 @@
+../../../Chaos/community/file_faults.c
