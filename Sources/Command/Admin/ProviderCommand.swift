@@ -167,16 +167,22 @@ struct ProviderPauseCommand: AsyncParsableCommand {
 struct ProviderOffCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "off",
-        abstract: "Delete the provider's settings, allow passwords again, and resume paused accounts.",
+        abstract: "Delete the provider's settings, and allow passwords again.",
         discussion: """
               starling admin provider off
-            This works while the provider is down. People who have left get their access back, so disable them first.
+            This works while the provider is down. Paused accounts count as having left.
             """)
 
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        try await OperatorStore.use(connection) { try await $0.sessions.provider.turnOff(byOperator: operatorName) }
+        let names = try await OperatorStore.use(connection) {
+            try await $0.sessions.provider.turnOff(byOperator: operatorName)
+        }
         Terminal.line("the provider is off; people without a password need a mailed link, or one from an admin")
+        for name in names {
+            Terminal.line(
+                "\(name) was paused, and now counts as having left; 'starling admin user enable \(name)' undoes that")
+        }
     }
 }

@@ -100,14 +100,18 @@ struct UserEnableCommand: AsyncParsableCommand {
         discussion: """
               starling admin user enable mallory
 
-            People who had left return to all their groups, as ordinary members.
+            People who had left return to all their groups, as ordinary members. Somebody who has left and is \
+            suspended stays suspended: repeat the command to lift that, too.
             """)
 
     @OptionGroup var change: AccountChange
 
     func run() async throws {
-        try await change.report("may sign in again") { microblog, name in
-            try await microblog.accounts.change(name, byOperator: operatorName, standing: .active)
+        try await change.onEach { microblog, name in
+            let (account, ended) = try await microblog.accounts.change(
+                name, byOperator: operatorName, standing: .active)
+            let outcome = account.standing == .active ? "may sign in again" : "is back, but still suspended"
+            account.show(json: change.json, "\(account.name) \(outcome)", ended)
         }
     }
 }

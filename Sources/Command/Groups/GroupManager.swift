@@ -16,7 +16,7 @@ protocol GroupManager: ParsableArguments {
     func delete(_ id: GroupID) async throws
     /// - Returns: the people who had left, and so are only asked back.
     func add(_ names: [AccountName], to id: GroupID) async throws -> [AccountName]
-    /// - Returns: whether the person may have a link to the group that still works.
+    /// - Returns: whether a link to the group has ended, because the person may know it.
     func remove(_ name: AccountName, from id: GroupID) async throws -> Bool
     func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID) async throws
 }

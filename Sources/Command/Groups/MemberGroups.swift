@@ -33,7 +33,7 @@ struct MemberGroups: GroupManager {
 
     func remove(_ name: AccountName, from id: GroupID) async throws -> Bool {
         let result = try await ask("DELETE", id, "/members", [("name", name.text)])
-        return if case .bool(true)? = result["link_works"] { true } else { false }
+        return if case .bool(true)? = result["link_replaced"] { true } else { false }
     }
 
     func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID) async throws {

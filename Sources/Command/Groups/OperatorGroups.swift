@@ -36,10 +36,7 @@ struct OperatorGroups: GroupManager {
     }
 
     func remove(_ name: AccountName, from id: GroupID) async throws -> Bool {
-        try await OperatorStore.use(connection) { blog in
-            try await blog.groups.remove(name, from: id, by: Self.administrator)
-            return try await blog.accounts.groupLinks.areKnownToRemovedMembers(of: id)
-        }
+        try await use { try await $0.remove(name, from: id, by: Self.administrator) }
     }
 
     func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID) async throws {

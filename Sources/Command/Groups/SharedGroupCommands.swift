@@ -124,14 +124,14 @@ struct GroupRemoveCommand<Manager: GroupManager>: AsyncParsableCommand {
 
     func run() async throws {
         let group = try await named.find()
-        var linkWorks = false
+        var isReplaced = false
         for name in names.map(\.plain) {
-            linkWorks = try await named.manager.remove(name, from: group.id)
+            if try await named.manager.remove(name, from: group.id) { isReplaced = true }
             named.manager.report("\(name) is no longer in \(group.title)", ["removed": .name(name)])
         }
-        guard linkWorks else { return }
+        guard isReplaced else { return }
         Terminal.complain(
-            "a link to the group still works, so they could rejoin with another account; an owner can end it at /groups/\(group.id.text)/members"
+            "the old links to the group no longer work; owners find the new one at /groups/\(group.id.text)/link"
         )
     }
 }

@@ -58,13 +58,30 @@ struct GroupChange {
     ///   - summary: for the audit log, if an admin or an operator acts. Moderators read it, so it has no title.
     ///   - isEssential: whether the change must work when the user's share is full.
     func commit(_ parts: [[Transaction.Step]], _ summary: String, isEssential: Bool = false) async throws {
-        let entry = Transaction.Step.auditEntry("group", actor.name, group.id.text, summary)
         // Two more steps check the account and write the entry.
         for batch in parts.joined(upTo: Limits.steps - checks.count - 2) {
-            let transaction = try BlogTransaction(by: actor, atLeast: role, checks + batch + (isAudited ? [entry] : []))
-            do {
-                try await database.commit(isEssential ? transaction.essential : transaction)
-            } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+            let transaction = try transaction(batch, summary)
+            try await commit(isEssential ? transaction.essential : transaction)
         }
+    }
+
+    /// Removes a member, and replaces the links that they may know.
+    /// - Returns: whether there was such a link.
+    func remove(_ name: AccountName) async throws -> Bool {
+        var transaction = try transaction(dismiss(name, as: .removed), "removed a member").essential
+        transaction.replaceLinks(of: group.id, knownTo: [name])
+        return try await commit(transaction).ended.replacesLinks
+    }
+
+    private func transaction(_ steps: [Transaction.Step], _ summary: String) throws -> BlogTransaction {
+        let entry = Transaction.Step.auditEntry("group", actor.name, group.id.text, summary)
+        return try BlogTransaction(by: actor, atLeast: role, checks + steps + (isAudited ? [entry] : []))
+    }
+
+    @discardableResult
+    private func commit(_ transaction: BlogTransaction) async throws -> BlogTransaction.Receipt {
+        do {
+            return try await database.commit(transaction)
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }

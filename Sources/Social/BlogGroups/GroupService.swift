@@ -173,12 +173,17 @@ package struct GroupService: BlogService {
     }
 
     /// Also withdraws the offer to somebody who was asked back.
-    package func remove(_ name: AccountName, from id: GroupID, by actor: Administrator) async throws {
+    /// - Returns: whether a link to the group has ended, because the person may know it.
+    @discardableResult
+    package func remove(_ name: AccountName, from id: GroupID, by actor: Administrator) async throws -> Bool {
         let change = try await managingPeople(of: id, by: actor)
         let name = try await account(name).name
-        if case .user(let user) = actor, user.name == name { return try await leave(id, as: user) }
+        if case .user(let user) = actor, user.name == name {
+            try await leave(id, as: user)
+            return false
+        }
         guard change.group.isKnown(to: name) else { throw Self.isNoMember(name) }
-        try await change.commit([change.dismiss(name, as: .removed)], "removed a member", isEssential: true)
+        return try await change.remove(name)
     }
 
     package func setOwner(_ name: AccountName, _ isOwner: Bool, of id: GroupID, by actor: Administrator) async throws {

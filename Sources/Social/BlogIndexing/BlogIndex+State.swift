@@ -73,8 +73,11 @@ extension BlogIndex {
         /// Nil for an index that is only in memory.
         @usableFromInline @exclusivity(unchecked) var store: IndexStore?
         let rebuildRequests = RebuildRequests()
+        /// Whether all servers support a feature. Only addresses may depend on it, and no table.
+        let offers: @Sendable (Feature) -> Bool
 
-        init(clock: BlogClock = BlogClock()) {
+        init(clock: BlogClock = BlogClock(), offers: @escaping @Sendable (Feature) -> Bool = { _ in true }) {
+            self.offers = offers
             self.clock = clock
             people = PeopleTable(names: facts.names, stored: personTables, followers: followers, repeated: repeated)
         }
@@ -112,6 +115,7 @@ extension BlogIndex.State {
     package var notificationFeed: NotificationFeed { NotificationFeed(state: self) }
     package var ownRecords: OwnRecords { OwnRecords(state: self) }
     package var pictureAccess: PictureAccess { PictureAccess(state: self) }
+    package var pictureKeys: PictureKeys { PictureKeys(state: self) }
     package var previewCards: PreviewCards { PreviewCards(state: self) }
     package var quoteRules: QuoteRules { QuoteRules(state: self) }
     package var reactions: Reactions { Reactions(state: self) }

@@ -20,6 +20,7 @@ import TupleSpace
     @exclusivity(unchecked) private nonisolated(unsafe) var state: State
     let lock = IndexLock()
     package let clock: BlogClock
+    let offers: @Sendable (Feature) -> Bool
     private let changes = Atomic<UInt64>(0)
     /// Changes whenever visible content changes. A caller that reads the revision before the index sees at least all changes up to it.
     package var revision: UInt64 { changes.load(ordering: .acquiring) }
@@ -40,7 +41,8 @@ import TupleSpace
     package init(
         blobs: any BlobStore = BlobsInMemory(), clock: BlogClock = BlogClock(), keeper: IndexKeeper? = nil,
         log: FailureLog = FailureLog(), shares: IndexShares? = nil, patience: Duration = .zero,
-        onAbsentRead: (@Sendable (String) -> Void)? = nil, mayDeleteBlobs: @escaping @Sendable () -> Bool = { false }
+        onAbsentRead: (@Sendable (String) -> Void)? = nil, mayDeleteBlobs: @escaping @Sendable () -> Bool = { false },
+        offers: @escaping @Sendable (Feature) -> Bool = { _ in true }
     ) {
         progress = IndexProgress(patience: patience)
         shares?.watch(progress, log: log)
@@ -51,7 +53,8 @@ import TupleSpace
         self.blobs = blobs
         self.mayDeleteBlobs = mayDeleteBlobs
         self.clock = clock
-        state = State(clock: clock)
+        self.offers = offers
+        state = State(clock: clock, offers: offers)
     }
 
     /// Changes the state without an event. No stream or cache hears of it.
@@ -114,7 +117,7 @@ import TupleSpace
     package func user(by digest: TokenDigest) -> SignedInUser? {
         guard isServing else { return nil }
         return read { state in
-            // The sessions of a suspended user end only a moment after the suspension.
+            // Earlier releases may have left sessions to somebody who is suspended.
             guard let session = state.accounts.session(for: digest), let account = state.accounts[session.name.key],
                 account.standing == .active, !state.settings.isPaused(account.name)
             else { return nil }

@@ -20,6 +20,9 @@ extension BlogDatabase {
     package func commitIfMatched(
         _ transaction: BlogTransaction, key: IdempotencyKey? = nil
     ) async throws -> BlogTransaction.Receipt? {
+        if let narrowing = transaction.narrowing {
+            return try await AccessEnding(database: self).commit(transaction, narrowing)
+        }
         guard let receipt = try await submit(transaction, key: key) else { return nil }
         await index.wait(for: receipt.position)
         return receipt
@@ -38,6 +41,7 @@ extension BlogDatabase {
     package func submit(
         _ transaction: BlogTransaction, key: IdempotencyKey? = nil
     ) async throws(Failure) -> BlogTransaction.Receipt? {
+        precondition(transaction.narrowing == nil, "only `commit` adds the steps that end an access")
         do { return try await send(transaction, key: key) } catch {
             guard key == nil, Self.mayRunFree(transaction, after: error) else { throw error }
             var free = transaction.free

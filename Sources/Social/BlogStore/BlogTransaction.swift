@@ -26,6 +26,13 @@ package struct BlogTransaction: Sendable {
         /// The guard's result, followed by one result for each step.
         let results: [Reply]
         let position: Position
+        package internal(set) var ended = Ended()
+
+        /// The access that a transaction has ended.
+        package struct Ended: Sendable {
+            package var revocation = Revocation()
+            package var replacesLinks = false
+        }
 
         /// The id of the tuple that a step wrote.
         /// - Throws: `conflict` if an idempotency key returned the results of another kind of transaction.
@@ -46,7 +53,10 @@ package struct BlogTransaction: Sendable {
     /// Set this if a full share must not prevent the transaction, such as a sign-in. Apart from log entries and notices, it must then add only a bounded
     /// number of tuples, however often the user repeats it.
     var isEssential = false
-    let guarded: Transaction.Guard
+    private(set) var guarded: Transaction.Guard
+    /// The session that the guard finds, if it is the usual one.
+    private(set) var session: TokenDigest?
+    var narrowing: Narrowing?
     package private(set) var steps: [Transaction.Step]
     /// Must be set if the steps change posts, relations or accounts: see `federate`.
     private(set) var action: LocalAction?
@@ -81,6 +91,7 @@ package struct BlogTransaction: Sendable {
     ) {
         self.init(if: guarded ?? user.mandate ?? BlogDatabase.isSignedIn(user), steps, federating: action)
         self.user = user.name
+        if guarded == nil, user.mandate == nil { session = user.session.digest }
         payer = user.name
     }
 
@@ -126,6 +137,25 @@ package struct BlogTransaction: Sendable {
         var copy = charged(to: nil)
         copy.credential = .user(BlogSpaces.server)
         return copy
+    }
+
+    /// The same transaction with the steps that its `narrowing` needs.
+    func resolved(with more: [Transaction.Step]) -> Self {
+        var copy = self
+        copy.narrowing = nil
+        copy.steps += more
+        return copy
+    }
+
+    /// A transaction of the server that runs other steps if this one's guard would find its tuple.
+    func preparation(_ steps: [Transaction.Step]) -> Self {
+        guard case .take(let space, let template) = guarded else { return Self(if: guarded, steps) }
+        return Self(if: .read(space: space, template), steps)
+    }
+
+    /// Lets the guard take the user's session.
+    mutating func takeSession() {
+        if session != nil, case .read(let space, let template) = guarded { guarded = .take(space: space, template) }
     }
 
     /// Whether the steps surely remove a tuple, and write none. The transaction may still need memory for an outbox entry.

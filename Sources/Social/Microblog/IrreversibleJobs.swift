@@ -26,7 +26,7 @@ struct IrreversibleJobs: BlogService {
             pruneDecisions, pruneReports, prunePreviews, maintainFederation, pruneRemoteData, deleteUnusedFiles,
             resizeProfilePictures, giveUpConversions, continueImports, correctEvents, passGroupsOn,
             tellOfHiddenEvents, tellOfStalledSeries, repeatEvents, releaseHeldNews, settleDeletedGroups,
-            settleDepartures,
+            settleDepartures, cleanUpEndedAccess,
         ]
         await withTaskGroup(of: Void.self) { group in
             for job in jobs { group.addTask { await job() } }
@@ -125,6 +125,13 @@ struct IrreversibleJobs: BlogService {
                     finished.insert(account.id)
                 }
             }
+        }
+    }
+
+    private func cleanUpEndedAccess() async {
+        let cleanUp = AccessCleanUp(database: database)
+        await runner.run("clean up after the end of an access", every: .milliseconds(500), if: { cleanUp.isDue }) { _ in
+            try await cleanUp.finish()
         }
     }
 

@@ -139,14 +139,14 @@ package final class Microblog: Sendable {
     package init(store: any SharedTupleStore, settings: Settings) {
         let directory = settings.directory ?? NSTemporaryDirectory()
         let log = FailureLog(settings.log)
+        let upgrade = UpgradeGate(level: settings.featureLevel, patience: settings.viewPatience)
         let database = BlogDatabase(
             store: store,
             index: BlogIndex(
                 blobs: settings.blobs, clock: BlogClock(store.clock), keeper: settings.indexKeeper, log: log,
                 shares: settings.indexShares, patience: settings.viewPatience, onAbsentRead: settings.onAbsentIndexRead,
-                mayDeleteBlobs: { [blobDeletion] in blobDeletion.isOpen }),
-            log: log, foundPosition: settings.foundPosition,
-            upgrade: UpgradeGate(level: settings.featureLevel, patience: settings.viewPatience))
+                mayDeleteBlobs: { [blobDeletion] in blobDeletion.isOpen }, offers: { upgrade.offers($0) }),
+            log: log, foundPosition: settings.foundPosition, upgrade: upgrade)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             withoutVideo: settings.withoutVideo, uploads: UploadSpace(directory: directory),

@@ -158,7 +158,8 @@ package struct GatewayServer: Sendable {
             certificate: certificate)
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let apiParts = APIParts(
-            microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests,
+            microblog: microblog, limits: limits, passwords: passwords, webSessions: sessions,
+            openRequests: openRequests,
             heartbeat: configuration.heartbeat, caches: caches)
         streams = StreamDispatcher(view: microblog.view, recipients: [parts.streams, apiParts.streams])
         var routes = Routes()

@@ -11,20 +11,27 @@ struct GroupMemberPages: PageArea {
 
     func addRoutes(to routes: inout Routes) {
         viewers.onPage(&routes, GroupPage.members.pattern, needs: .user) { try await page($0, $1, $2, .none) }
-        routes.on(.post, GroupPage.link.pattern + "/end") { context in
-            try await forms.reply(to: context, showing: { try await page(context, $0, $1, $2) }) { user, _ in
-                let (id, say) = (try heads.group(context, for: user).id, context.language)
-                try await accounts.groupLinks.endLinks(knownToRemovedMembersOf: id, by: user)
-                return FlashMessage(say("The link no longer works."), address: GroupPage.members.path(id))
-            }
-        }
         routes.on(.post, GroupPage.members.pattern + "/:user") { context in
             try await forms.reply(to: context, showing: { try await page(context, $0, $1, $2) }) { user, form in
                 let id = try heads.group(context, for: user).id
                 let name = AccountName(context.parameter("user"))
+                guard form["role"] != "none" else { return try await remove(name, from: id, by: user, context) }
                 return FlashMessage(try await give(form["role"], to: name, in: id, by: user, context.language))
             }
         }
+    }
+
+    private func remove(_ name: AccountName, from id: GroupID, by user: SignedInUser, _ context: RequestContext)
+        async throws -> FlashMessage
+    {
+        let (say, handle) = (context.language, "@\(name)")
+        let done = say("\(handle) is no longer in the group.")
+        guard try await groups.remove(name, from: id, by: .user(user)),
+            let code = try await accounts.groupLinks.links(of: id, for: user).compactMap(\.code).first
+        else { return FlashMessage(done) }
+        return FlashMessage(
+            done + " " + say("The group’s old link no longer works. This is the new one:"),
+            secret: context.origin.baseURL + PagePath.invitation(code))
     }
 
     /// - Returns: a sentence that says what happened.
@@ -39,9 +46,6 @@ struct GroupMemberPages: PageArea {
         case "member":
             try await groups.setOwner(name, false, of: id, by: .user(user))
             return say("\(handle) is no longer an owner.")
-        case "none":
-            try await groups.remove(name, from: id, by: .user(user))
-            return say("\(handle) is no longer in the group.")
         default: throw APIError.malformed("'role' is 'owner', 'member' or 'none'")
         }
     }
@@ -56,7 +60,7 @@ struct GroupMemberPages: PageArea {
         }
         let seesReach = group.isOwner || group.id == .everybody && group.mayManage
         let unreachable = seesReach ? try await mail.unreachable(among: found.map(\.account.name)) : []
-        var view = GroupPeopleView(
+        let view = GroupPeopleView(
             frame: await heads.frame(of: group, on: .members, viewer),
             head: heads.head(of: group, on: .members, viewer.say),
             problem: outcome.problem, mayChange: group.mayChangeMembers, sought: window.sought, back: window.address,
@@ -68,9 +72,6 @@ struct GroupMemberPages: PageArea {
             pager: window.pager(count: found.count),
             reach: unreachable.isEmpty
                 ? nil : viewer.say("Members who see news only when they visit: \(unreachable.count)"))
-        if try await accounts.groupLinks.areKnownToRemovedMembers(of: group.id, for: user) {
-            view.endLinkURL = GroupPage.link.path(group.id) + "/end"
-        }
         return .page(view, template: "groupmembers", status: outcome.status)
     }
 }
@@ -117,8 +118,6 @@ struct GroupPeopleView: FramedView {
     var pager: ListWindow.Pager?
     /// Tells owners how many members have neither mail nor push.
     var reach: String?
-    /// Nil unless somebody who was removed may have a link that still works.
-    var endLinkURL: String?
     /// The field for adding many people at once.
     var names: FormPage.Field?
 }

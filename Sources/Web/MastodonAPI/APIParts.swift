@@ -7,6 +7,7 @@ package final class APIParts: Sendable {
     let microblog: Microblog
     let limits: RequestLimits
     let passwords: PasswordGuard
+    let webSessions: WebSessions
     let openRequests: OpenRequests
     /// Routes and streams render with these, so that they share one cache.
     let sources: EntitySources
@@ -16,12 +17,14 @@ package final class APIParts: Sendable {
     let avatars: AvatarCache
 
     package init(
-        microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
+        microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, webSessions: WebSessions,
+        openRequests: OpenRequests,
         heartbeat: Duration, caches: CacheSizes
     ) {
         self.microblog = microblog
         self.limits = limits
         self.passwords = passwords
+        self.webSessions = webSessions
         self.openRequests = openRequests
         sources = EntitySources(microblog: microblog, caches: caches)
         streams = MastodonStreams(blog: ReadOnlyBlog(microblog), renderer: EventRenderer(sources: sources))

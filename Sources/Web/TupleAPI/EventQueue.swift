@@ -37,7 +37,7 @@ final class EventQueue: Sendable {
     func fail(_ error: any Error) { blockSource.finish(throwing: error) }
 
     /// Feeds the queue until the events end or the task is cancelled.
-    /// - Parameter isWelcome: called at each heartbeat. The queue ends once it returns false.
+    /// - Parameter isWelcome: called before each batch and heartbeat. The queue ends once it returns false.
     func pump(
         _ stream: EventStream, heartbeat: Duration, while isWelcome: @escaping @Sendable () async -> Bool = { true }
     ) async throws {
@@ -58,6 +58,7 @@ final class EventQueue: Sendable {
                 state.withLock { $0.position = batch.position }
                 continue
             }
+            guard await isWelcome() else { break }
             offer(batch)
             // Decoded tuples can be many times as large as their text, and the client may never read it.
             batch.events = []

@@ -7,7 +7,7 @@ import TupleSpace
 /// `Last-Event-ID` continues without gaps or repeats. A browser's EventSource does so by itself.
 extension TupleRoutes {
     /// - Parameter forPage: whether heartbeats are frequent events named `beat`, which the script of a page can hear. Programs would take these for changes.
-    /// - Parameter isWelcome: called at each heartbeat to ask whether the client may still listen.
+    /// - Parameter isWelcome: called before each write to ask whether the client may still listen.
     package func events(
         _ context: RequestContext, forPage: Bool = false,
         while isWelcome: @escaping @Sendable () async -> Bool = { true }

@@ -209,7 +209,7 @@ struct KeptPictureTests {
             let photo = try await send(samplePicture("photo.jpg"), test, as: bob)
             #expect((photo.width, photo.height) == (32, 48))
             let large = try await send(samplePicture("large.png"), test, as: bob)
-            let shown = blog.pictures.shown(large, of: "bob", for: "bob")
+            let shown = blog.pictures.signed(blog.pictures.shown(large, of: "bob", for: "bob"), for: bob.session)
             let key = try #require(shown.address.split(separator: "=").last.map(String.init))
             #expect(shown.small?.address == "/media/\(large.id)/small?key=\(key)" && shown.blurhash?.count == 28)
             let small = try await blog.pictures.picture(large.id, isSmall: true, key: key, for: nil)

@@ -57,7 +57,7 @@ struct OperatorActionTests {
         }
     }
 
-    @Test("An operator sets the provider, and turning it off resumes paused accounts, with their keys and links")
+    @Test("An operator sets the provider, and turning it off readmits no paused account")
     func provider() async throws {
         try await withCommand { command, site in
             let address = ServedAddress(server: "a", address: "https://blog.example")
@@ -96,11 +96,15 @@ struct OperatorActionTests {
                 _ = try await site.blog.sessions.choosePassword("quite another horse", by: bobsLink)
             }
 
-            try await command.sessions.provider.turnOff(byOperator: Self.name)
-            try await site.blog.accounts.check(invitation: invitation)
-            _ = try await site.blog.sessions.account(choosingPasswordBy: link)
-            #expect(try await command.database.admin.allTokens().map(\.digest) == visit.keys)
-            #expect(try await site.blog.sessions.user(showing: key.secret)?.name == "bob")
+            #expect(try await command.sessions.provider.turnOff(byOperator: Self.name).sorted() == ["bob", "carol"])
+            await expectProblem(.notAllowed) { _ = try await site.test.signIn("bob") }
+            for name in ["bob", "carol"] as [AccountName] {
+                try await command.accounts.formerMembers.bringBack(name, by: Self.staff)
+            }
+            await expectProblem(.notAllowed) { try await site.blog.accounts.check(invitation: invitation) }
+            await expectProblem(.notAllowed) { _ = try await site.blog.sessions.account(choosingPasswordBy: link) }
+            #expect(try await command.database.admin.allTokens().isEmpty)
+            _ = try await site.test.signIn("bob")
             #expect(try await command.mail.dependants() == 0)
         }
     }

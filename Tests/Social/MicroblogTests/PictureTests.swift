@@ -3,6 +3,7 @@ import BlogIndexing
 @testable import Microblog
 @testable import MicroblogFixtures
 import Pictures
+import Synchronization
 import TestIDs
 import Testing
 import TupleSpace
@@ -26,9 +27,17 @@ struct PictureTests {
         return try await test.microblog.posts.post(draft, as: user)
     }
 
-    /// The signature in a picture's address, as a page has it.
-    private func signature(_ address: String?) -> String? {
-        address?.firstMatch(of: #/^\/media\/\d+\?key=([\w-]{16})$/#).map { String($0.1) }
+    /// The signature in a picture's address, as the user's app gets it.
+    private func signature(_ shown: ShownPicture?, for user: SignedInUser, _ blog: Microblog) -> String? {
+        shown.flatMap {
+            blog.pictures.signed($0, for: user.session).address.firstMatch(of: #/^\/media\/\d+\?key=(.+)$/#)
+        }
+        .map { String($0.1) }
+    }
+
+    private func signature(in post: TupleID, for user: SignedInUser, _ blog: Microblog) async throws -> String? {
+        signature(
+            try await blog.timelines.status(post, for: user.reader).original.post.attachments.first, for: user, blog)
     }
 
     @Test("an unposted picture is visible only to its owner, or through its signed URL")
@@ -36,7 +45,7 @@ struct PictureTests {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             let image = try await upload(test, as: bob)
-            let key = try #require(signature(blog.pictures.shown(image, of: "bob", for: "bob").address))
+            let key = try #require(signature(blog.pictures.shown(image, of: "bob", for: "bob"), for: bob, blog))
             for reader in [nil, "mallory"] as [AccountName?] {
                 #expect(try await blog.pictures.picture(image.id, key: nil, for: reader.map(Reader.member)) == nil)
                 #expect(
@@ -110,15 +119,49 @@ struct PictureTests {
                 #expect(try await blog.pictures.picture(image.id, key: nil, for: reader.map(Reader.member)) == nil)
             }
             #expect(try await blog.pictures.picture(image.id, key: nil, for: "carol")?.isForAll == false)
-            let told = try await blog.timelines.status(id, for: "carol").original.post.attachments.first?.address
-            let key = try #require(signature(told))
+            let key = try #require(try await signature(in: id, for: test.signIn("carol"), blog))
             #expect(try await blog.pictures.picture(image.id, key: key, for: nil) != nil)
             // It ends with the post, though its owner may write that anew.
-            let own = try #require(
-                signature(try await blog.timelines.status(id, for: "bob").original.post.attachments.first?.address))
+            let own = try #require(try await signature(in: id, for: bob, blog))
             _ = try await blog.posts.delete(id, as: bob)
             #expect(try await blog.pictures.picture(image.id, key: key, for: "carol") == nil)
             #expect(try await blog.pictures.picture(image.id, key: own, for: nil) != nil)
+        }
+    }
+
+    enum Loss: CaseIterable { case removal, signOut, suspension }
+
+    @Test("an app's address ends with its session, and with its reader's right", arguments: Loss.allCases)
+    func named(loss: Loss) async throws {
+        try await TestChoir.use { (choir) async throws in
+            let (blog, image) = (choir.blog, try await upload(choir.test, as: choir.bob))
+            let id = try await post(image, topic: choir.id.topic, choir.test, as: choir.bob)
+            let key = try #require(try await signature(in: id, for: choir.carol, blog))
+            #expect(try await blog.pictures.picture(image.id, key: key, for: nil) != nil)
+            switch loss {
+            case .removal: try await choir.groups.remove("carol", from: choir.id, by: choir.owner)
+            case .signOut: try await blog.sessions.signOut(choir.carol)
+            case .suspension: _ = try await blog.accounts.setStanding(.suspended, of: "carol", by: choir.alice)
+            }
+            #expect(try await blog.pictures.picture(image.id, key: key, for: nil) == nil)
+            let forged = "\(choir.bob.session.id)" + key.drop { $0 != "." }
+            #expect(try await blog.pictures.picture(image.id, key: forged, for: nil) == nil)
+        }
+    }
+
+    @Test("an address that names no reader works only until the last server is upgraded")
+    func upgrade() async throws {
+        let level = Mutex(Feature.previousRelease.level)
+        try await TestMicroblog.use {
+            $0.featureLevel = { level.withLock { $0 } }
+        } _: { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let image = try await upload(test, as: bob)
+            let key = try #require(signature(blog.pictures.shown(image, of: "bob", for: "bob"), for: bob, blog))
+            try await blog.sessions.signOut(bob)
+            #expect(try await blog.pictures.picture(image.id, key: key, for: nil) != nil)
+            level.withLock { $0 = FeatureLevels.highest }
+            #expect(try await blog.pictures.picture(image.id, key: key, for: nil) == nil)
         }
     }
 
@@ -137,11 +180,10 @@ struct PictureTests {
                 try await eventually("the index has heard") {
                     try await blog.timelines.status(trap, for: "mallory").original.post.details.attachments == [image]
                 }
-                let told = try await blog.timelines.status(trap, for: "mallory").original.post.attachments.first?
-                    .address
+                let told = try await signature(in: trap, for: mallory, blog)
                 for reader in [nil, "mallory"] as [AccountName?] {
                     #expect(
-                        try await blog.pictures.picture(image.id, key: signature(told), for: reader.map(Reader.member))
+                        try await blog.pictures.picture(image.id, key: told, for: reader.map(Reader.member))
                             == nil, "\(topic)")
                 }
             }

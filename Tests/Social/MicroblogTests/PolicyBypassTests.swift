@@ -481,7 +481,7 @@ struct PolicyBypassTests {
             }
             #expect(try await redeem(codes[0]).user.name == "bob")
             #expect(await blog.sessions.isSignedIn(bob))
-            try await blog.sessions.endSessions(of: "bob")
+            _ = try await blog.moderation.signOut("bob", by: test.signIn("alice"))
             await expectProblem(.notAllowed) { _ = try await redeem(codes[1]) }
             #expect(await !blog.sessions.isSignedIn(bob))
         }

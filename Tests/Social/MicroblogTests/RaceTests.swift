@@ -78,7 +78,7 @@ struct RaceTests {
             let code = try await test.microblog.sessions.grant(wish, by: try await test.signIn("bob"))
             let (blog, moment) = test.interrupted()
             moment.set(afterReading: BlogSpaces.accounts) {
-                _ = try await test.microblog.sessions.endSessions(of: "bob")
+                _ = try await test.microblog.moderation.signOut("bob", by: test.signIn("alice"))
             }
             await expectProblem(.notAllowed) {
                 _ = try await blog.sessions.redeem(

@@ -52,7 +52,8 @@ struct PrivateThingsTests {
             let draft = #"{"status":"look","topic":"Board","media_ids":["\#(picture.id)"]}"#
             let posted = try await app.ask("POST", "/api/v1/statuses", draft)
             #expect(try path(posted) == picture.path)
-            #expect(try await alice.get("/posts/\(id(posted))").body.contains("src=\"\(picture.path)\""))
+            #expect(try await alice.get("/posts/\(id(posted))").body.contains("src=\"\(plain)\""))
+            #expect(try await alice.get(plain).body == Self.dot)
             #expect(try await app.client.get(plain).status == 404)
             #expect(try await app.client.get(picture.path).headers["cache-control"]?.contains("private") == true)
         }

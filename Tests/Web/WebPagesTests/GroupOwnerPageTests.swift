@@ -11,7 +11,7 @@ struct GroupOwnerPageTests {
         try await member.browser.send(path, fields + [("token", try await member.browser.token())])
     }
 
-    @Test("end the group's link after a removal, and Devices lists the link until then")
+    @Test("get the group's new link when they remove somebody, and Devices lists it")
     func link() async throws {
         try await Club.use { club in
             try await send("/groups/new", [("title", "Choir"), ("access", "private")], as: club.alice)
@@ -19,12 +19,12 @@ struct GroupOwnerPageTests {
             try await send(path + "/add", [("names", "bob")], as: club.alice)
             try await send(path + "/link", as: club.alice)
             #expect(try await club.alice.page("/account/devices").contains("Invitation link</strong> <bdi>Choir"))
-            #expect(try await !club.alice.page(path + "/members").contains("End the link"))
-            try await send(path + "/members/bob", [("role", "none")], as: club.alice)
-            #expect(try await club.alice.page(path + "/members").contains("action=\"\(path)/link/end\""))
-            try await send(path + "/link/end", as: club.alice)
-            #expect(try await !club.alice.page(path + "/members").contains("End the link"))
-            #expect(try await !club.alice.page("/account/devices").contains("Invitation link"))
+            let link = #/value="http:\/\/[^\/]+([^"]+)"/#
+            let old = String(try #require(try await club.alice.page(path + "/link").firstMatch(of: link)?.1))
+            let removal = try await send(path + "/members/bob", [("role", "none")], as: club.alice)
+            let new = String(try #require(removal.body.firstMatch(of: link)?.1))
+            #expect(try await club.alice.page(path + "/link").contains(new) && new != old)
+            #expect(try await club.bob.browser.get(old).body.contains("Ask @alice for the new one."))
         }
     }
 

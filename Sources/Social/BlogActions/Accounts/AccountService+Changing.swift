@@ -21,7 +21,7 @@ extension AccountService {
                 old = account.profile
                 account.profile.change(from: user.account.profile, to: profile)
                 return nil
-            }
+            }.account
         }
         verifyLinks(of: account)
         let new = account.profile
@@ -41,7 +41,7 @@ extension AccountService {
     func change(
         _ name: AccountName, as user: SignedInUser, atLeast role: Account.Role, asking steps: [Transaction.Step] = [],
         federating action: (LocalAction.Step) -> LocalAction, _ body: (inout Account) -> Transaction.Step?
-    ) async throws -> Account {
+    ) async throws -> (account: Account, ended: Revocation) {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         var changed = account
         let note = body(&changed)
@@ -54,17 +54,21 @@ extension AccountService {
         } else {
             transaction = try BlogTransaction(for: user, atLeast: role)
         }
-        let found = transaction.replace(
-            Template(exactly: account.fields), in: BlogSpaces.accounts, with: changed.fields)
+        let found = transaction.change(account, to: changed)
         transaction.add(contentsOf: steps + [note].compactMap { $0 })
         transaction.federate(action(found))
         try await endSuspensions(of: account, changedTo: changed, in: &transaction)
+        return (changed, try await commit(change: transaction))
+    }
+
+    /// Commits a transaction that changes an account.
+    @discardableResult
+    func commit(change transaction: BlogTransaction) async throws -> Revocation {
         do {
-            try await database.commit(transaction)
+            return try await database.commit(transaction).ended.revocation
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
-        return changed
     }
 
     // MARK: - Moderation
@@ -83,22 +87,10 @@ extension AccountService {
     ) async throws -> (account: Account, ended: Revocation) {
         try user.checkIsNot(name)
         guard user.role == .admin else { throw BlogError.needs(.admin) }
-        guard let former = try await database.currentAccount(name) else { throw BlogError.noAccount }
-        try await database.check(user)
-        let apps = try await sessions.endApplications(of: former, beforeRole: role)
-        let account = try await change(name, as: user, atLeast: .admin, federating: { _ in .nothing }) { account in
+        return try await change(name, as: user, atLeast: .admin, federating: { _ in .nothing }) { account in
             account.role = role
             return .auditEntry("role", user.name, account.name, role.rawValue)
         }
-        return (account, try await endTokens(of: former, withRole: role, endedApps: apps))
-    }
-
-    /// Ends what must not work with a new role.
-    /// - Parameter endedApps: the number of apps that were signed out before the change.
-    private func endTokens(of former: Account, withRole role: Account.Role, endedApps: Int) async throws -> Revocation {
-        var ended = try await sessions.endKeys(of: former.name)
-        ended.sessions += endedApps + (try await sessions.endApplications(of: former, beforeRole: role))
-        return ended
     }
 
     /// Suspends an account, which ends all its sessions, or restores it.
@@ -120,14 +112,13 @@ extension AccountService {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
         guard account.standing != .left else { throw BlogError.hasLeft(account.name) }
-        let changed = try await change(
+        return try await change(
             name, as: user, atLeast: .moderator, federating: { .changeProfile(of: account.name, $0) }
         ) { account in
-            account.standing = standing
+            if standing == .active { account.liftSuspension() } else { account.move(towards: standing) }
             guard standing == .suspended else { return .auditEntry("restore", user.name, account.name) }
             return .auditEntry("suspend", user.name, account.name, reason)
         }
-        return (changed, standing == .active ? Revocation() : try await sessions.endSessions(of: account.name))
     }
 
     /// Changes a role or standing for an operator, whose name comes from their key.
@@ -140,24 +131,15 @@ extension AccountService {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         var changed = account
         if let role { changed.role = role }
-        if let standing { changed.standing = standing }
-        let apps = try await sessions.endApplications(of: account, beforeRole: changed.role)
-        let steps: [Transaction.Step] = [
-            .replace(.guard, with: changed.fields),
+        if let standing { changed.move(towards: standing) }
+        var transaction = BlogTransaction([
             reason.isEmpty
                 ? .auditEntry("account", who, account.name, "\(changed.role.rawValue), \(changed.standing.rawValue)")
-                : .auditEntry("suspend", who, account.name, reason),
-        ]
-        let template = Template(exactly: account.fields)
-        var transaction = BlogTransaction(
-            if: .read(space: BlogSpaces.accounts, .init(template)), steps,
-            federating: changed.standing == account.standing ? .nothing : .changeProfile(of: account.name, .guard))
+                : .auditEntry("suspend", who, account.name, reason)
+        ])
+        let found = transaction.change(account, to: changed)
+        transaction.federate(changed.standing == account.standing ? .nothing : .changeProfile(of: account.name, found))
         try await endSuspensions(of: account, changedTo: changed, in: &transaction)
-        guard try await database.commitIfMatched(transaction) != nil else {
-            throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
-        }
-        guard changed.standing == .active else { return (changed, try await sessions.endSessions(of: account.name)) }
-        guard let role else { return (changed, Revocation()) }
-        return (changed, try await endTokens(of: account, withRole: role, endedApps: apps))
+        return (changed, try await commit(change: transaction))
     }
 }

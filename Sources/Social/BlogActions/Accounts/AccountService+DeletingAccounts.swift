@@ -25,8 +25,7 @@ extension AccountService {
         let steps = [proof.step] + (isAdmin ? [.read(space: BlogSpaces.accounts, .init(Account.activeAdmins))] : [])
         _ = try await change(name, as: user, atLeast: .user, asking: steps, federating: { .deleteAccount(name, $0) }) {
             account in
-            account.standing = .deleted
-            account.profile = Profile()
+            account.move(towards: .deleted)
             return .auditEntry("account", name, name, "\(account.role.rawValue), \(account.standing.rawValue)")
         }
         try await forget(name)
@@ -37,10 +36,9 @@ extension AccountService {
         try user.checkIsNot(name)
         let account = try await change(name, as: user, atLeast: .admin, federating: { .deleteAccount(name, $0) }) {
             account in
-            account.standing = .deleted
-            account.profile = Profile()
+            account.move(towards: .deleted)
             return .auditEntry("delete account", user.name, account.name)
-        }
+        }.account
         try await forget(account.name)
     }
 
@@ -57,10 +55,9 @@ extension AccountService {
             let account = try await change(
                 name, as: admin, atLeast: .admin, asking: [proof.step], federating: { .deleteAccount(name, $0) }
             ) { account in
-                account.standing = .deleted
-                account.profile = Profile()
+                account.move(towards: .deleted)
                 return .auditEntry("delete account", admin.name, account.name)
-            }
+            }.account
             try await shutOut(account.name)
             deleted.append(account.name)
         }
@@ -81,9 +78,7 @@ extension AccountService {
             throw BlogError(.conflict, "This page is only for people who have left. Sign in again.")
         }
         let entry = Transaction.Step.auditEntry("account", name, name, "\(account.role.rawValue), deleted")
-        do {
-            _ = try await delete(account, with: [proof.step, entry])
-        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
+        _ = try await delete(account, with: [proof.step, entry])
         try await forget(name)
     }
 
@@ -98,16 +93,10 @@ extension AccountService {
     /// Marks the account as deleted and shuts it out, unless it has changed since it was read.
     private func delete(_ account: Account, with further: [Transaction.Step]) async throws -> Account {
         var deleted = account
-        deleted.standing = .deleted
-        deleted.profile = Profile()
-        let known = Template(exactly: account.fields)
-        let steps: [Transaction.Step] = [.replace(.guard, with: deleted.fields)] + further
-        let transaction = BlogTransaction(
-            if: .read(space: BlogSpaces.accounts, .init(known)), steps, federating: .deleteAccount(account.name, .guard)
-        )
-        guard try await database.commitIfMatched(transaction) != nil else {
-            throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
-        }
+        deleted.move(towards: .deleted)
+        var transaction = BlogTransaction(further)
+        transaction.federate(.deleteAccount(account.name, transaction.change(account, to: deleted)))
+        try await commit(change: transaction)
         try await shutOut(account.name)
         return deleted
     }
@@ -141,6 +130,8 @@ extension AccountService {
         }
         guard password.tuple != nil || isNamed || posts.count + reactions.count > 0 || account.profile != Profile()
         else { return }
+        // Earlier releases end the tokens only after the deletion.
+        try await database.commit(BlogTransaction().ending(.deletion, of: account.name, by: account.name))
         try await forget(account.name)
         var blank = account
         blank.profile = Profile()
@@ -154,7 +145,7 @@ extension AccountService {
 
     /// Makes sure that no more tuples appear in an account's name. Its last wills and waiting transactions are void without its tokens.
     private func shutOut(_ name: AccountName) async throws {
-        try await sessions.endSessions(of: name)
+        try await AccessCleanUp(database: database).finish(for: name)
         _ = try await admin.dropHidden(of: name.text)
     }
 

@@ -2,6 +2,7 @@ import BlogSignIn
 import BlogModel
 import BlogStore
 import Localization
+import RecordCoding
 import TupleSpace
 
 /// Invitations: who may make them, and how people sign up with them.
@@ -146,6 +147,11 @@ extension AccountService {
             if !invitation.groups.isEmpty { try await database.catchUp(.linearizable) }
             if invitedGroups.hasEnded(invitation) { break }
             return (invitation, stored.tuple.fields)
+        }
+        let remains = try await database.readAll(
+            ReplacedLink.layout.template([.digest: .string(digest)]), from: ReplacedLink.layout.space)
+        if let contact = ReplacedLink.layout.row(remains.last)?[.contact].name {
+            throw BlogError(.notAllowed, "This link has been replaced. Ask @\(contact) for the new one.")
         }
         throw BlogError(.notAllowed, "This invitation is no longer valid. Ask for a new one.")
     }

@@ -1,9 +1,7 @@
-import Base64Coding
 import BlogIndexing
 import BlogModel
 import BlogStore
 import Localization
-import Sodium
 import TupleSpace
 
 /// A group's link: an invitation to that group alone, which all its owners can see and revoke.
@@ -20,7 +18,7 @@ package struct GroupLinks: BlogService {
         return try await accounts.invitations(madeBy: nil).compactMap { found in
             guard let seed = found.seed, found.groups == [id] else { return nil }
             var link = found
-            if accounts.isGood(link) { link.code = Self.code(seed, secret) }
+            if accounts.isGood(link) { link.code = Invitation.code(of: seed, secret) }
             return link
         }
     }
@@ -33,10 +31,7 @@ package struct GroupLinks: BlogService {
             throw BlogError(.notAllowed, "While your account is limited, you cannot create groups or add people.")
         }
         try await accounts.checkRoomForInvitation(of: user.name)
-        let seed = Secret(prefix: "").text
-        var link = Invitation(places: Invitation.placeLimit, groups: [id])
-        link.seed = seed
-        link.digest = Secret.digest(Self.code(seed, try await database.currentSecret())).text
+        var link = Invitation(linkTo: id, secret: try await database.currentSecret())
         link.host = user.name
         link.end = clock.now + .days(Self.days)
         link.isForMembers = user.role < .moderator
@@ -50,67 +45,15 @@ package struct GroupLinks: BlogService {
         }
     }
 
-    // MARK: - After a removal
-
-    /// The links that somebody who was removed, or has left the site, may still have and could use under another name:
-    /// the group's own, and invitations to it that have been used.
-    private func links(knownToRemovedMembersOf group: TopicState) async throws -> [Invitation] {
-        let removals = [GroupMark.removed, .departed].flatMap { group[$0].since.values }
-        guard let removal = removals.max() else { return [] }
-        var found: [Invitation] = []
-        for link in try await accounts.invitations(madeBy: nil)
-        where link.groups.contains(group.id) && link.id < removal && !link.isUsedUp
-            && (link.seed != nil || link.used > 0)
-        {
-            let host = link.isByOperator ? nil : try await database.currentAccount(link.host)
-            if host?.mayHost(link) != false, InvitedGroups.mayName(group, host: host) { found.append(link) }
-        }
-        return found
-    }
-
-    /// Whether such a link still works, if the user may end it.
-    package func areKnownToRemovedMembers(of id: GroupID, for user: SignedInUser) async throws -> Bool {
-        guard let group = index.read({ $0.groups[id] }), group.mayManage(user) else { return false }
-        return try await !links(knownToRemovedMembersOf: group).isEmpty
-    }
-
-    /// The same for an operator, who has no index.
-    package func areKnownToRemovedMembers(of id: GroupID) async throws -> Bool {
-        try await !links(knownToRemovedMembersOf: database.topicState(id)).isEmpty
-    }
-
-    /// Ends those links. An invitation loses only this group, because its maker may need it for others.
-    package func endLinks(knownToRemovedMembersOf id: GroupID, by user: SignedInUser) async throws {
-        for var link in try await links(knownToRemovedMembersOf: checkRight(of: user, to: id)) {
-            var transaction = BlogTransaction(for: user).essential
-            if link.seed == nil {
-                let former = Template(exactly: link.fields)
-                link.groups.removeAll { $0 == id }
-                transaction.replace(former, in: BlogSpaces.invitations, with: link.fields)
-            } else {
-                transaction.add(Self.removal(of: link))
-            }
-            do {
-                try await database.commit(transaction)
-            } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
-        }
-    }
-
-    @discardableResult
-    private func checkRight(of user: SignedInUser, to id: GroupID) async throws -> TopicState {
+    private func checkRight(of user: SignedInUser, to id: GroupID) async throws {
         try await database.catchUp(.linearizable)
         guard id != .everybody, let group = index.read({ $0.groups[id] }), group.mayManage(user) else {
             throw BlogError(.notAllowed, "Only the group’s owners can do that.")
         }
-        return group
     }
 
     private static func removal(of link: Invitation) -> Transaction.Step {
         .takeIfAny(space: BlogSpaces.invitations, .init(Invitation.template(4, digest: link.digest)))
-    }
-
-    private static func code(_ seed: String, _ secret: [UInt8]) -> String {
-        Base64URL.encode(SHA256.authenticationCode(of: Array("group link:\(seed)".utf8), key: secret))
     }
 }
 

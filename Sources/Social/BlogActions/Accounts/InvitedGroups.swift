@@ -63,7 +63,7 @@ package struct InvitedGroups: BlogService {
             let owners = index.read { $0.groups.owners(of: group.id) }.prefix(GroupLimits.toldOfJoining / groups.count)
             return GroupSteps(group).admit(name)
                 + owners.flatMap {
-                    AccountEvent.joinedByLink.steps(toTell: $0, key: TupleID(key.value >> 1), saying: news)
+                    AccountEvent.groupLink.steps(toTell: $0, key: TupleID(key.value >> 1), saying: news)
                 }
         }
     }
@@ -73,11 +73,19 @@ package struct InvitedGroups: BlogService {
         guard invitation.seed != nil else { return false }
         return index.read { state in
             !invitation.groups.compactMap { state.groups[$0] }
-                .contains { Self.mayName($0, host: state.author(invitation.host)) }
+                .contains {
+                    Self.mayName($0, host: state.author(invitation.host)) && !Self.isSpoiled(invitation, in: $0)
+                }
         }
     }
 
     static func admits(_ group: TopicState, by invitation: Invitation, in state: BlogIndex.State) -> Bool {
         admits(group, guestsOf: invitation.isByOperator ? nil : state.author(invitation.host))
+            && !isSpoiled(invitation, in: group)
+    }
+
+    /// Whether somebody who was removed may know the link. Release 0.6.0 did not replace such links.
+    private static func isSpoiled(_ invitation: Invitation, in group: TopicState) -> Bool {
+        invitation.isShared && group[.removed].since.values.contains { $0 > invitation.id }
     }
 }

@@ -16,8 +16,9 @@ package enum ProfilePart: String, Sendable, CaseIterable {
 extension ModerationService {
     /// Signs the user out everywhere, and ends the other ways into the account. The password stays.
     package func signOut(_ name: AccountName, by user: SignedInUser) async throws -> Revocation {
-        let account = try await lookAfter(name, by: user, noting: "sign out")
-        return try await sessions.credentials.recover(account.name, by: user.name)
+        let (account, entry) = try await entry(about: name, by: user, noting: "sign out")
+        return try await database.commit(entry.ending(.signOutByStaff, of: account.name, by: user.name)).ended
+            .revocation
     }
 
     /// Permanently clears parts of a profile. The user can fill them in again.
@@ -48,27 +49,31 @@ extension ModerationService {
 
     private static let postsAtOnce = 16
 
-    /// Permanently deletes all posts of a user.
+    /// Permanently deletes all posts of a user that the moderator can read, or that were reported.
     /// - Parameter duration: the time after which it stops. Call it again to continue.
     /// - Returns: the number of deleted posts, and whether none are left.
     package func deletePosts(
         of name: AccountName, by user: SignedInUser, within duration: Duration = .seconds(15)
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete posts")
-        let page = StatusPage(limit: Self.postsAtOnce)
-        return try await deleteAll(of: account.name, by: user, within: duration) {
-            $0.timelines.posts(by: account.name, without: [.boosts], for: .custodian(of: account.name), page).ids
+        return try await deleteAll(of: account.name, by: user, within: duration) { state in
+            var posts: [TupleID] = []
+            state.people.posts(by: account.name).forEach(newestFirst: true) { id in
+                if state.facts.original(of: id) == id { posts.append(id) }
+                return true
+            }
+            return posts
         }
     }
 
-    /// Permanently deletes a user's posts with pictures, and all other pictures except those of the profile and of scheduled posts.
+    /// The same for the posts with pictures. It also deletes all pictures that no post shows, except those of the profile and of scheduled posts.
     /// - Returns: the same as `deletePosts`.
     package func deletePictures(
         of name: AccountName, by user: SignedInUser, within duration: Duration = .seconds(15)
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete pictures")
         let result = try await deleteAll(of: account.name, by: user, within: duration) {
-            Array($0.pictureAccess.picturedPosts(by: account.name, limit: Self.postsAtOnce))
+            Array($0.pictureAccess.picturedPosts(by: account.name, limit: .max))
         }
         guard result.isAll else { return result }
         for picture in index.read({ $0.pictureAccess.loosePictures(of: account.name) })
@@ -79,18 +84,21 @@ extension ModerationService {
     }
 
     /// Tells the author first, so that a failure on the way cannot leave posts deleted without a notice.
-    /// - Parameter next: returns some of the posts that are left.
+    /// - Parameter candidates: returns the author's posts.
     private func deleteAll(
-        of author: AccountName, by user: SignedInUser, within duration: Duration, _ next: (BlogIndex.State) -> [TupleID]
+        of author: AccountName, by user: SignedInUser, within duration: Duration,
+        _ candidates: (BlogIndex.State) -> [TupleID]
     ) async throws -> (count: Int, isAll: Bool) {
-        if !index.read(next).isEmpty { try await database.tellOfDeletingPosts(of: author, by: user) }
+        let reported = try await database.reportedPosts(of: author)
+        let all = index.read(each: index.read(candidates)) { state, id in
+            reported.contains(id) || state.mayModerate(id, user) ? id : nil
+        }.compactMap { $0 }
+        if !all.isEmpty { try await database.tellOfDeletingPosts(of: author, by: user) }
         let end = ContinuousClock.now + duration
         var count = 0
-        while true {
-            let ids = index.read(next)
-            guard !ids.isEmpty else { return (count, true) }
+        for ids in all.batches(of: Self.postsAtOnce) {
             guard ContinuousClock.now < end else { return (count, false) }
-            let deleted = try await withThrowingTaskGroup(of: Int.self) { group in
+            count += try await withThrowingTaskGroup(of: Int.self) { group in
                 for id in ids {
                     group.addTask {
                         do {
@@ -101,18 +109,25 @@ extension ModerationService {
                 }
                 return try await group.reduce(0, +)
             }
-            // Somebody else is deleting the same posts, and this server's index has yet to learn of it.
-            if deleted == 0 { try await Task.sleep(for: .milliseconds(20)) }
-            count += deleted
         }
+        return (count, true)
     }
 
     private func lookAfter(_ name: AccountName, by user: SignedInUser, noting what: String) async throws -> Account {
+        let (account, entry) = try await entry(about: name, by: user, noting: what)
+        try await database.commit(entry)
+        return account
+    }
+
+    /// The account, if the user may moderate it, and the transaction that logs an action on it.
+    private func entry(about name: AccountName, by user: SignedInUser, noting what: String) async throws -> (
+        account: Account, entry: BlogTransaction
+    ) {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
-        try await database.commit(
-            BlogTransaction(for: user, atLeast: .moderator, [.auditEntry(what, user.name, account.name)]))
-        return account
+        return (
+            account, try BlogTransaction(for: user, atLeast: .moderator, [.auditEntry(what, user.name, account.name)])
+        )
     }
 }

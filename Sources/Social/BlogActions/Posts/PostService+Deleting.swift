@@ -16,7 +16,8 @@ extension PostService {
 
     package var cleanUp: PostCleanUp { PostCleanUp(database: database, pictures: pictures) }
 
-    /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
+    /// The author may delete a post, and so may a moderator who may suspend the author, if they can read the post or it was reported. An
+    /// application deletes only posts of its own user.
     /// - Parameter canUndo: whether the same person may restore the post.
     /// - Parameter isNoted: whether to log this deletion. Pass false if one log entry covers many posts.
     /// - Parameter rules: the numbers of the rules that a moderator names to the author.
@@ -25,9 +26,19 @@ extension PostService {
     package func delete(
         _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, rules: [Int] = [], as user: SignedInUser
     ) async throws -> Post {
-        try await writer.retryingOnConflict {
+        if user.mayModeratePosts, let author = index.read({ $0.mayModerate(id, user) ? nil : $0.author(ofPost: id) }),
+            author != user.name, try await !database.reportedPosts(of: author).contains(id)
+        {
+            throw BlogError.noPost
+        }
+        return try await writer.retryingOnConflict {
             try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user)
         }
+    }
+
+    /// Repeats a deletion that a restore has undone. The admin need not be able to read the post.
+    package func deleteAgain(_ id: TupleID, as admin: SignedInUser) async throws {
+        _ = try await writer.retryingOnConflict { try await deleteOnce(id, canUndo: false, isNoted: false, as: admin) }
     }
 
     /// Deletes a post for its author, or for an owner of its group. The staff's records get nothing of a group's post.
@@ -234,5 +245,12 @@ extension PostService {
         try await database.openLimited()
         let template = DeletedPost.template(of: id, by: user.name)
         return try await database.read(template, from: DeletedPost.space, lasting: undoWindow).flatMap(DeletedPost.init)
+    }
+}
+
+extension BlogIndex.State {
+    /// Whether a moderator can read a post. A block must not protect it from them.
+    func mayModerate(_ post: TupleID, _ user: SignedInUser) -> Bool {
+        access(for: user.reader).ignoringBlocks.allows(post)
     }
 }

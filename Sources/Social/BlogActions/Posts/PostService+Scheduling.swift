@@ -123,14 +123,19 @@ extension PostService {
             guard let later = index.read({ $0.ownRecords.scheduled(id) }), later.time <= now, !later.isHeld else {
                 return false
             }
+            // The post may be from before a recovery, whose server has crashed.
+            if try await AccessCleanUp(database: database).finish(for: later.by) { return true }
+            let isPaused = index.read { $0.settings.isPaused(later.by) }
             // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
             guard now.since(later.time) < BlogLimits.latestPostDelay else {
-                await tellAuthor(of: later, Phrase("No server was running at its time."))
+                await tellAuthor(
+                    of: later,
+                    isPaused ? Phrase("Your access was paused.") : Phrase("No server was running at its time."))
                 return false
             }
-            guard !later.awaitsConversion else {
+            guard !later.awaitsConversion, !isPaused else {
                 // The post goes to the end of the line, so that no others wait behind it.
-                index.enqueue(scheduledPost: id, at: now + .seconds(2))
+                index.enqueue(scheduledPost: id, at: now + .seconds(isPaused ? 10 : 2))
                 return false
             }
             guard let author = try await database.currentAccount(later.by) else {
@@ -142,7 +147,7 @@ extension PostService {
                 later.draft.details.attachments.contains { state.media[$0.id]?.problem != nil }
             }
             guard account.standing == .active, !hasFailed else {
-                try await hold(later)
+                try await database.hold(later)
                 let lockout =
                     account.standing == .left
                     ? Phrase("You had left this site.") : Phrase("Your account was suspended.")
@@ -165,7 +170,7 @@ extension PostService {
             }
             guard let reason = Self.reason(ofLasting: error) else { return true }
             if let later = index.read({ $0.ownRecords.scheduled(id) }) {
-                await log.attempt(to: "hold a scheduled post") { try await hold(later) }
+                await log.attempt(to: "hold a scheduled post") { try await database.hold(later) }
                 await tellAuthor(of: later, reason)
             }
             return false
@@ -189,15 +194,6 @@ extension PostService {
     private func tellAuthor(of later: ScheduledPost, _ reason: Phrase) async {
         await database.tell(
             later.by, of: .scheduledPostFailed, key: later.id.rawValue ^ later.time.milliseconds, reason)
-    }
-
-    /// Keeps a post that cannot be published. The author decides about it later.
-    private func hold(_ later: ScheduledPost) async throws {
-        var held = later
-        held.isHeld = true
-        var transaction = BlogTransaction()
-        transaction.replace(later.template, in: BlogSpaces.own, with: held.record(by: later.by).fields)
-        try await database.commit(transaction)
     }
 
     private func publish(_ later: ScheduledPost, as user: SignedInUser, at time: WallTime) async throws -> Status {

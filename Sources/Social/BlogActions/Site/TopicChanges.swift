@@ -37,9 +37,17 @@ struct TopicChanges {
         for change in changes { try check(change) }
         if isGroup, changes.contains(.isPrivate(true)) { try await GroupNews(database: database).beginTopicNews() }
         // One more step checks the admin's account.
-        for batch in changes.map({ translation(of: $0) + [auditEntry(of: $0)] }).joined(upTo: Limits.steps - 1) {
+        let removed = isGroup ? group.members.names.filter { changes.contains(.reader($0, false)) } : []
+        // Half of the steps may be needed for the group's links.
+        let room = removed.isEmpty ? Limits.steps - 1 : Limits.steps / 2
+        let batches = changes.map { translation(of: $0) + [auditEntry(of: $0)] }.joined(upTo: room)
+        for (number, batch) in batches.enumerated() {
+            var transaction = try BlogTransaction(by: actor, atLeast: .admin, batch)
+            if number == batches.count - 1, !removed.isEmpty {
+                transaction.replaceLinks(of: group.id, knownTo: removed)
+            }
             do {
-                try await database.commit(batch, byAdmin: actor)
+                try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
                 if opens, try await database.topicState(group.id).profile != nil { throw BlogError.topicStaysPrivate }
                 throw BlogError.justChanged

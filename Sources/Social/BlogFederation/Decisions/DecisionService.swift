@@ -127,16 +127,14 @@ package struct DecisionService: BlogService {
         if decision.kind == .limit { decision.since = former.map { $0.since ?? $0.id }.min() }
         transaction.add(decision.written)
         transaction.end(former, at: clock.now)
-        if decision.kind == .suspension { transaction.set(.suspended, of: &account) }
+        if decision.kind == .suspension { transaction.changeStanding(of: &account) { $0.suspend() } }
         let action = decision.kind == .suspension ? "suspend" : decision.kind == .limit ? "limit" : "warn"
         transaction.add(.auditEntry(action, staff.name, account.name, PostRules.plain(title: decision.text)))
         var resolved: [Report] = []
         if resolvingReports, case .user(let user) = staff {
             resolved = try await moderation.resolveFirstReports(about: account.name, by: user, in: &transaction)
         }
-        try await commit(transaction)
-        let ended =
-            decision.kind == .suspension ? try await moderation.sessions.endSessions(of: account.name) : Revocation()
+        let ended = try await commit(transaction).ended.revocation
         for report in resolved { try await moderation.releasePosts(reportedBy: report.reporter) }
         await mail(decision)
         return (account, ended)
@@ -170,7 +168,7 @@ package struct DecisionService: BlogService {
         guard restores || !inForce.isEmpty else { return nil }
         var transaction = try BlogTransaction(by: staff, atLeast: .moderator)
         transaction.end(inForce, at: clock.now)
-        if restores { transaction.set(.active, of: &account) }
+        if restores { transaction.changeStanding(of: &account) { $0.liftSuspension() } }
         transaction.add(.auditEntry(kind == .limit ? "lift limit" : "restore", staff.name, account.name))
         try await commit(transaction)
         return inForce.first
@@ -210,9 +208,10 @@ package struct DecisionService: BlogService {
         return decision
     }
 
-    func commit(_ transaction: BlogTransaction) async throws {
+    @discardableResult
+    func commit(_ transaction: BlogTransaction) async throws -> BlogTransaction.Receipt {
         do {
-            try await database.commit(transaction)
+            return try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }

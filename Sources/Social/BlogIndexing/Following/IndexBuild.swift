@@ -30,7 +30,7 @@ final class IndexBuild: @unchecked Sendable {
         self.index = index
         self.position = position
         self.feed = feed
-        state = BlogIndex.State(clock: index.clock)
+        state = BlogIndex.State(clock: index.clock, offers: index.offers)
         state.leftOut = index.log.leftOut
         guard let file, let keeper = index.keeper else { return }
         state.store = IndexStore(

@@ -1,16 +1,12 @@
-import Base64Coding
 import BlogModel
 import Federation
-import Sodium
 import TupleSpace
 
-/// Decides who may see which image. An image that everybody may see has a plain address. Any other address ends with a
-/// signature, which the server gives only to readers of a post that shows the image. The image's id alone is no secret:
-/// it contains the time of the upload, and is easy to guess.
+/// Decides who may see which image, at each request. `PictureKeys` tells who asks if the request has no cookie and no token.
 package struct PictureAccess {
     let state: BlogIndex.State
 
-    /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
+    /// Whether a reader may see an image: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
     package func isShown(picture image: TupleID, of owner: AccountName, to reader: Reader?) -> Bool {
         if owner == PictureRecord.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
@@ -29,7 +25,7 @@ package struct PictureAccess {
 
     private func isInPost(_ image: TupleID, of owner: AccountName, readableBy reader: Reader?) -> Bool {
         let access = state.access(for: reader)
-        // Readers of further posts get a signature.
+        // An author could otherwise make each request slow, by thousands of posts with one image.
         return state.picturedPosts.hasPost(showing: image, by: owner, amongOldest: StatusPage.lookedAt) {
             state.author(ofPost: $0) == owner && access.allows($0)
         }
@@ -39,11 +35,6 @@ package struct PictureAccess {
     package func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
         state.members.access == .closed
             ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
-    }
-
-    /// The readers whose signatures for an image are valid now.
-    package func signedReaders(ofPicture image: TupleID, of owner: AccountName) -> [PictureReaders] {
-        isPosted(picture: image, of: owner) || isOnProfile(picture: image, of: owner) ? [.owner, .readers] : [.owner]
     }
 
     package func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
@@ -79,36 +70,71 @@ package struct PictureAccess {
         }
     }
 
-    /// An image with its address, for a reader who may see it. For others than the owner, it works as long as a post shows the image.
+    /// The posts by the owner that show the image.
+    package func posts(showing image: TupleID, of owner: AccountName) -> [TupleID] {
+        state.picturedPosts.posts(showing: image, by: owner).filter { state.author(ofPost: $0) == owner }
+    }
+
+    /// The copy that a report keeps of an image.
+    package func reportedCopy(of image: TupleID) -> PictureRecord? { state.media.reportedCopy(of: image) }
+
+    /// An image with its address, for a reader who may see it.
     package func shown(
         _ image: AttachedPicture, _ record: PictureRecord? = nil, of owner: AccountName, for reader: AccountName?
     ) -> ShownPicture {
-        let id = image.id
-        let isForAll = isPublic(picture: id, of: owner)
-        return shown(
-            image, record ?? state.media[id], of: owner,
-            signedFor: isForAll ? nil : reader == owner ? .owner : .readers)
+        let record = record ?? state.media[image.id]
+        guard !isPublic(picture: image.id, of: owner) else { return shown(image, record, of: owner, signedFor: nil) }
+        return shown(private: image, record, of: owner, formerlyFor: reader == owner ? .owner : .readers)
     }
 
-    /// An image of a reported post with its address, for a moderator. It works as long as the report is open, even if the post is deleted.
+    /// An image of a reported post with its address, for a moderator.
     func shown(_ image: AttachedPicture, inReportedPostOf owner: AccountName) -> ShownPicture {
         // A picture that was not kept can be seen until its post is deleted.
-        guard let record = state.media.reportedCopy(of: image.id) else {
-            return shown(image, of: owner, for: nil)
-        }
-        return shown(image, record, of: owner, signedFor: .moderators)
+        guard let record = state.media.reportedCopy(of: image.id) else { return shown(image, of: owner, for: nil) }
+        return shown(private: image, record, of: owner, formerlyFor: .moderators)
     }
 
-    /// - Parameter readers: nil if the address needs no signature.
+    /// An image with its address, for the other instances that get its post.
+    package func sent(_ image: AttachedPicture, of owner: AccountName) -> ShownPicture {
+        let isForAll = isPublic(picture: image.id, of: owner)
+        return shown(image, state.media[image.id], of: owner, signedFor: isForAll ? nil : .readers)
+    }
+
+    /// The picture of a link's preview. Without its signature, guesses would reveal to which pages private posts link.
+    func shown(preview image: AttachedPicture) -> ShownPicture {
+        shown(image, state.media[image.id], of: PreviewCard.owner, signedFor: .owner)
+    }
+
+    /// The address of an avatar or header on a closed site, for an app.
+    /// - Parameter session: nil for somebody who is not signed in.
+    package func address(ofClosedProfilePicture id: TupleID, of owner: AccountName, for session: SessionRecord?)
+        -> String
+    {
+        let keys = state.pictureKeys
+        guard state.offers(.picturesForReaders) else {
+            return "/media/\(id)" + keys.query(for: id, of: owner, for: .readers)
+        }
+        return "/media/\(id)" + (session.map { keys.query(for: id, of: $0) } ?? "")
+    }
+
+    /// - Parameter bearer: the signature that servers of the previous release need.
     private func shown(
-        _ image: AttachedPicture, _ record: PictureRecord?, of owner: AccountName, signedFor readers: PictureReaders?
+        private image: AttachedPicture, _ record: PictureRecord?, of owner: AccountName,
+        formerlyFor bearer: PictureKeys.Bearer
+    ) -> ShownPicture {
+        guard state.offers(.picturesForReaders) else { return shown(image, record, of: owner, signedFor: bearer) }
+        var shown = shown(image, record, of: owner, signedFor: nil)
+        shown.needsReader = image.kind != .pdf
+        return shown
+    }
+
+    /// - Parameter bearer: nil for an address without a signature.
+    private func shown(
+        _ image: AttachedPicture, _ record: PictureRecord?, of owner: AccountName, signedFor bearer: PictureKeys.Bearer?
     ) -> ShownPicture {
         let id = image.id
         if image.kind == .pdf { return ShownPicture(image: image, address: FileLabel.path(of: id), kind: .pdf) }
-        var signature = ""
-        if let secret = state.settings.currentSecret, let readers {
-            signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"
-        }
+        let signature = bearer.map { state.pictureKeys.query(for: id, of: owner, for: $0) } ?? ""
         var shown = ShownPicture(image: image, address: "/media/\(id)\(signature)")
         // A later release's kind of file must not be shown as a picture. The record decides among the known kinds.
         if image.kind == .unknown { shown.kind = .unknown }
@@ -127,31 +153,5 @@ package struct PictureAccess {
             .init(address: "/media/\(id)/small\(signature)", width: $0.width, height: $0.height)
         }
         return shown
-    }
-
-    /// The readers for whom an image's address was made.
-    package enum PictureReaders: String {
-        case owner = "picture"
-        /// The readers of a post that shows the image.
-        case readers = "posted"
-        case moderators = "reported"
-    }
-
-    /// The image of a reported post, if the signature was made for moderators.
-    package func reportedPicture(_ image: TupleID, key: String) -> PictureRecord? {
-        guard let record = state.media.reportedCopy(of: image), let secret = state.settings.currentSecret else {
-            return nil
-        }
-        let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
-        return ConstantTime.areEqual(key.utf8, right.utf8) ? record : nil
-    }
-
-    /// The signature for the address of an image. It covers the owner's name: a post by somebody else may claim to show the image.
-    package static func key(
-        ofPicture image: TupleID, of owner: AccountName, for readers: PictureReaders, _ secret: [UInt8]
-    ) -> String {
-        let text = "\(readers.rawValue):\(image):\(owner)"
-        let code = SHA256.authenticationCode(of: Array(text.utf8), key: secret)
-        return Base64URL.encode(code.prefix(12))
     }
 }

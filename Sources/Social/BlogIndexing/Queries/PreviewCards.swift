@@ -48,8 +48,7 @@ package struct PreviewCards {
         var shown = card
         let picture = AttachedPicture(
             id: id, description: card.pictureDescription, width: record.width, height: record.height)
-        // The address has a signature. Otherwise, guesses would reveal to which pages private posts link.
-        shown.picture = state.pictureAccess.shown(picture, of: PreviewCard.owner, for: PreviewCard.owner)
+        shown.picture = state.pictureAccess.shown(preview: picture)
         return shown
     }
 

@@ -50,13 +50,26 @@ extension PictureService {
         index.read { $0.pictureAccess.shown(AttachedPicture(id, record), record, of: record.owner, for: record.owner) }
     }
 
-    /// The address of an avatar or header for apps, which send no token when they load pictures.
-    package func address(ofProfilePicture id: TupleID, of owner: AccountName) -> String {
+    /// A picture as other instances get it.
+    package func sent(_ image: AttachedPicture, of owner: AccountName) -> ShownPicture {
+        index.read { $0.pictureAccess.sent(image, of: owner) }
+    }
+
+    /// A picture with the addresses for an app, which sends no token when it loads pictures.
+    package func signed(_ picture: ShownPicture, for session: SessionRecord?) -> ShownPicture {
+        guard picture.needsReader, let session else { return picture }
+        let query = index.read { $0.pictureKeys.query(for: picture.image.id, of: session) }
+        var signed = picture
+        signed.address += query
+        signed.small?.address += query
+        return signed
+    }
+
+    /// The address of an avatar or header for an app.
+    package func address(ofProfilePicture id: TupleID, of owner: AccountName, for session: SessionRecord?) -> String {
         index.read { state in
-            guard state.members.access == .closed, let secret = state.settings.currentSecret else {
-                return "/media/\(id)"
-            }
-            return "/media/\(id)?key=\(PictureAccess.key(ofPicture: id, of: owner, for: .readers, secret))"
+            guard state.members.access == .closed else { return "/media/\(id)" }
+            return state.pictureAccess.address(ofClosedProfilePicture: id, of: owner, for: session)
         }
     }
 
@@ -97,29 +110,36 @@ extension PictureService {
     ///   It finds no PDF: see `PDFFiles`.
     package func findPicture(_ id: TupleID, key: String?, for reader: Reader?) async throws -> FoundPicture? {
         guard index.isServing else { throw BlogError.reading }
-        if let key, let record = index.read({ $0.pictureAccess.reportedPicture(id, key: key) }) {
-            return record.isReady && record.kind != .pdf
-                ? FoundPicture(record: record, content: .null, isForAll: false) : nil
+        let named = key.flatMap { key in index.read { $0.pictureKeys.session(namedBy: key, of: id) } }
+            .flatMap(index.user(by:))?.reader
+        // An app gets such an address from the routes for moderators, whatever its other scopes are.
+        let seesReports = reader?.isStaff == true || named?.hearsOfReports == true
+        if let copy = index.read({ state in
+            state.pictureAccess.reportedCopy(of: id).flatMap { copy in
+                let hasKey = key.map { state.pictureKeys.admits($0, toReported: id, of: copy.owner) } ?? false
+                return hasKey || seesReports ? copy : nil
+            }
+        }) {
+            return copy.isReady && copy.kind != .pdf ? FoundPicture(record: copy, content: .null, isForAll: false) : nil
         }
         guard let (record, content) = try await current(id), record.isReady, record.kind != .pdf else { return nil }
         let owner = record.owner
-        let (isOnProfile, isForAll, isTheirs, rightKeys) = index.read { state in
-            (
-                state.pictureAccess.isOnProfile(picture: id, of: owner),
-                state.pictureAccess.isPublic(picture: id, of: owner),
-                reader.map { $0.name == owner || state.pictureAccess.isShown(picture: id, of: owner, to: $0) } ?? false,
-                // After all posts with the picture are deleted, only its owner's key is valid.
-                state.pictureAccess.signedReaders(ofPicture: id, of: owner).compactMap {
-                    (readers: PictureAccess.PictureReaders) in
-                    state.settings.currentSecret.map {
-                        PictureAccess.key(ofPicture: id, of: owner, for: readers, $0)
-                    }
-                }
-            )
+        let (isOnProfile, isForAll) = index.read {
+            ($0.pictureAccess.isOnProfile(picture: id, of: owner), $0.pictureAccess.isPublic(picture: id, of: owner))
         }
-        let hasKey = key.map { key in rightKeys.contains { ConstantTime.areEqual(key.utf8, $0.utf8) } } ?? false
-        guard isForAll || isTheirs || hasKey else { return nil }
-        return FoundPicture(record: record, content: content, isForAll: isForAll, isOnProfile: isOnProfile)
+        let found = FoundPicture(record: record, content: content, isForAll: isForAll, isOnProfile: isOnProfile)
+        if isForAll || isShown(id, of: owner, to: [reader, named].compactMap { $0 }, key: key) { return found }
+        guard seesReports else { return nil }
+        // A report does not keep every picture of its posts.
+        let posts = index.read { $0.pictureAccess.posts(showing: id, of: owner) }
+        return try await database.reportedPosts(of: owner, evenIfResolved: false).isDisjoint(with: posts) ? nil : found
+    }
+
+    private func isShown(_ id: TupleID, of owner: AccountName, to readers: [Reader], key: String?) -> Bool {
+        index.read { state in
+            readers.contains { $0.name == owner || state.pictureAccess.isShown(picture: id, of: owner, to: $0) }
+                || key.map { state.pictureKeys.admits($0, to: id, of: owner) } ?? false
+        }
     }
 
     /// Opens a picture of the site, which everybody may see.

@@ -35,7 +35,9 @@ import TupleSpace
     @usableFromInline package var id: TupleID
     package var name: AccountName
     package var role: Role
-    package var standing: Standing
+    package var standing: Standing { didSet { if standing != .suspended { hasAlsoLeft = false } } }
+    /// Whether a suspended person has left, too. The end of the suspension then gives them no access.
+    package var hasAlsoLeft = false
     package var profile: Profile {
         get { sharedProfile.value }
         set { sharedProfile = Shared(newValue) }
@@ -79,9 +81,11 @@ import TupleSpace
     package init?(_ stored: StoredTuple) {
         guard let row = Self.layout.row(stored.tuple.fields), let name = row[.name].name,
             let role = row[.role].text.flatMap(Role.init),
-            let standing = row[.standing].text.flatMap(Standing.init), let profile = row[.profile].entries
+            let (standing, hasAlsoLeft) = row[.standing].text.flatMap(Standing.read),
+            let profile = row[.profile].entries
         else { return nil }
         self.init(id: stored.id, name: name, role: role, standing: standing, profile: Profile(profile))
+        self.hasAlsoLeft = hasAlsoLeft
     }
 
     /// Finds the account with this name.
@@ -106,7 +110,7 @@ import TupleSpace
             case .key: .string(name.key)
             case .name: .name(name)
             case .role: .string(role.rawValue)
-            case .standing: .string(standing.rawValue)
+            case .standing: .string(standing.text(hasAlsoLeft: hasAlsoLeft))
             case .profile: profile.value
             }
         }

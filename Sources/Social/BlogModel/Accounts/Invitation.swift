@@ -1,6 +1,8 @@
+import Base64Coding
 import BlogText
 import Localization
 import RecordCoding
+import Sodium
 import TupleSpace
 
 /// An invitation for sites where not everybody may sign up: a link for a number of people, until a date. `(digest, role, host, map)`. Earlier
@@ -47,6 +49,8 @@ package struct Invitation: Equatable, Sendable, Identifiable {
     package var isForMembers = false
 
     package var isUsedUp: Bool { used >= places }
+    /// Whether it is for several people, so that any of them may have passed it on.
+    package var isShared: Bool { places > 1 }
 
     package var usedUpError: BlogError {
         places == 1
@@ -59,6 +63,18 @@ package struct Invitation: Equatable, Sendable, Identifiable {
         self.role = role
         self.places = places
         self.note = PostRules.plain(title: note)
+    }
+
+    /// A group's own link, without its host and its end.
+    /// - Parameter secret: the site's current one.
+    package init(linkTo group: GroupID, secret: [UInt8]) {
+        self.init(places: Self.placeLimit, groups: [group])
+        let seed = Secret(prefix: "").text
+        (self.seed, digest) = (seed, Secret.digest(Self.code(of: seed, secret)).text)
+    }
+
+    package static func code(of seed: String, _ secret: [UInt8]) -> String {
+        Base64URL.encode(SHA256.authenticationCode(of: Array("group link:\(seed)".utf8), key: secret))
     }
 
     package init?(_ stored: StoredTuple, _ clock: BlogClock) {

@@ -31,6 +31,8 @@ package struct Mailbox: Equatable, Sendable {
     package var signsIn = true
     /// Whether the mail server has said that this unconfirmed address does not exist.
     package var isDead = false
+    /// A part of the signature of links that answer events. A new one ends the links in all earlier mails.
+    package var linkSeed: String?
 
     package init(of name: AccountName, address: String, language: String) {
         self.name = name
@@ -49,6 +51,7 @@ package struct Mailbox: Equatable, Sendable {
         getsMissedMail = entries["missed"] == .bool(true)
         signsIn = entries["signs in"] != .bool(false)
         isDead = entries["dead"] == .bool(true)
+        linkSeed = entries["seed"]?.text
     }
 
     package var say: Language { Languages.named(language) ?? Languages.english }
@@ -57,7 +60,7 @@ package struct Mailbox: Equatable, Sendable {
         .map([
             "address": .string(address), "language": .string(language), "staff": .bool(getsStaffMail),
             "missed": getsMissedMail ? .bool(true) : nil, "signs in": signsIn ? nil : .bool(false),
-            "dead": isDead ? .bool(true) : nil,
+            "dead": isDead ? .bool(true) : nil, "seed": linkSeed.map(Value.string),
         ])
     }
 

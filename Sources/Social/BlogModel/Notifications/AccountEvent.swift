@@ -29,8 +29,8 @@ package enum AccountEvent: String, Sendable, CaseIterable {
     case inheritedGroup = "inherited group"
     /// The detail is the group's title.
     case groupIsBack = "restored group"
-    /// The detail says who has joined which group.
-    case joinedByLink = "joined by link"
+    /// The detail says who has joined a group by its link, or that the link has ended.
+    case groupLink = "joined by link"
     /// The detail says which `AccountCredential` has ended.
     case recovered
     /// For admins. The detail is the problem, with its consequence and its remedy.
@@ -67,7 +67,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .removedByOwner: Phrase("An owner of the group has removed your post: \(detail)")
         case .inheritedGroup: Phrase("You now own the group \(detail), because it had no owner left.")
         case .groupIsBack: Phrase("An admin has brought back the deleted group \(detail), and you are a member again.")
-        case .joinedByLink, .siteProblem: detail
+        case .groupLink, .siteProblem: detail
         case .problemSolved: Phrase("Solved: \(detail)")
         case .providerLinked: Self.warning(Phrase("Your account was linked to your team’s provider."))
         case .pauseComing: Phrase("Sign in through your team’s provider before \(detail), or your access is paused.")
@@ -94,7 +94,7 @@ package enum AccountEvent: String, Sendable, CaseIterable {
         case .scheduledPostFailed, .restored, .secretsReplaced, .restoredOnlyHere, .followersOnlyChange: nil
         case .eventDeleted, .eventRestored, .seriesEnded, .nextDateFailed, .removedByOwner, .inheritedGroup: nil
         case .deadAddress: nil
-        case .groupIsBack, .joinedByLink, .recovered, .siteProblem, .problemSolved, .pauseComing, .providerDown: nil
+        case .groupIsBack, .groupLink, .recovered, .siteProblem, .problemSolved, .pauseComing, .providerDown: nil
         }
     }
 

@@ -28,6 +28,8 @@ package struct ShownPicture: Equatable, Sendable {
     package var milliseconds: Int?
     /// The address of a remote file on its own instance.
     package var origin: String?
+    /// Whether the addresses work only for a request that names its reader: see `PictureKeys`.
+    package var needsReader = false
 
     package init(
         image: AttachedPicture, address: String, small: Small? = nil, blurhash: String? = nil,

@@ -41,6 +41,12 @@ package struct ProviderVisit: Equatable, Sendable {
         layout.template([.user: name.map { .name($0) }])
     }
 
+    /// Finds the visit of an account that is paused.
+    /// - Parameter name: nil for any account.
+    package static func paused(_ name: AccountName? = nil) -> Template {
+        layout.template([.user: name.map { .name($0) }, .state: .string(State.paused.rawValue)])
+    }
+
     /// Stores this visit in place of the account's last one.
     package var replacement: [Transaction.Step] {
         [.takeIfAny(space: Self.layout.space, .init(Self.template(of: name))), .write(fields, to: Self.layout.space)]

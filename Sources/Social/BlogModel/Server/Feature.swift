@@ -6,10 +6,15 @@
 package enum Feature: Sendable, CaseIterable {
     /// Everything that the previous release has.
     case previousRelease
+    /// Older servers cannot read an account that is suspended and has left.
+    case leavingWhileSuspended
+    /// Older servers serve a private picture only by a signature that names no reader.
+    case picturesForReaders
 
     package var level: UInt32 {
         switch self {
         case .previousRelease: 13
+        case .leavingWhileSuspended, .picturesForReaders: 14
         }
     }
 }

@@ -4,7 +4,7 @@ import TupleSpace
 
 /// A way into an account, or into what its owner may do, besides the password and the sessions.
 ///
-/// The page *Devices* lists these, and a recovery ends them. `CredentialTests` fails for a stored record that holds a
+/// The page *Devices* lists these, and `AccessEnd` says what ends them. `CredentialTests` fails for a stored record that holds a
 /// secret and has no kind here.
 package struct AccountCredential: Sendable {
     package enum Kind: CaseIterable, Sendable {
@@ -45,10 +45,26 @@ package struct AccountCredential: Sendable {
             }
         }
 
-        /// Finds an account's tuples of this kind. Those of password links find links of the other kinds, too.
+        /// Finds an account's tuples of this kind. Those of the links that are not mailed find mailed links, too.
         package func templates(of name: AccountName) -> [(template: Template, space: String)] {
-            guard self == .passwordLinkForOthers else { return records.flatMap { $0.removals(of: name) } }
-            return [(PasswordLink.layout.template([.maker: .name(name)]), PasswordLink.layout.space)]
+            let links = PasswordLink.layout
+            switch self {
+            case .mailedPasswordLink: return [(links.template([.user: .name(name), .maker: .name(name)]), links.space)]
+            case .passwordLinkForOthers: return [(links.template([.maker: .name(name)]), links.space)]
+            // Their record has the other second factors, too.
+            case .passkey: return []
+            default: return records.flatMap { $0.removals(of: name) }
+            }
+        }
+
+        /// Whether a tuple that `templates` has found is of this kind, and still lets somebody in.
+        package func isUsable(_ stored: StoredTuple, _ clock: BlogClock) -> Bool {
+            switch self {
+            case .adminsPasswordLink, .passwordLinkForOthers:
+                PasswordLink.layout.row(stored).map { $0[.user] != $0[.maker] } ?? false
+            case .invitation: Invitation(stored, clock)?.isUsedUp == false
+            default: true
+            }
         }
 
         /// Tells the account's owner what a recovery has done; nil if they will miss nothing.

@@ -19,12 +19,12 @@ package struct MailLinks: BlogService {
     // MARK: - Unsubscribing
 
     func path(toStop mailbox: Mailbox) async throws -> String {
-        "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(for: "stop mail", mailbox))"
+        "\(Self.stopPath)?user=\(mailbox.name)&code=\(try await code(for: .stop, mailbox))"
     }
 
     /// Stops all mails with news.
     package func stop(for name: AccountName, code: String) async throws {
-        guard var mailbox = try await mailbox(of: name, signing: "stop mail", as: code) else {
+        guard var mailbox = try await mailbox(of: name, signing: .stop, as: code) else {
             throw BlogError(.invalid, "This link no longer works. Sign in, and stop the mails in your e-mail settings.")
         }
         guard mailbox.getsMissedMail else { return }
@@ -35,7 +35,7 @@ package struct MailLinks: BlogService {
     // MARK: - Answering
 
     func path(toAnswer event: TupleID, _ mailbox: Mailbox) async throws -> String {
-        "/events/\(event)/answer?user=\(mailbox.name)&code=\(try await code(for: "answer \(event)", mailbox))"
+        "/events/\(event)/answer?user=\(mailbox.name)&code=\(try await code(for: .answer(event), mailbox))"
     }
 
     /// The event of a link, as the link's owner sees it.
@@ -52,7 +52,7 @@ package struct MailLinks: BlogService {
         guest: SignedInUser, post: PostContent
     ) {
         try await database.catchUp(.linearizable)
-        guard let mailbox = try await mailbox(of: name, signing: "answer \(id)", as: code),
+        guard let mailbox = try await mailbox(of: name, signing: .answer(id), as: code),
             let account = index.read({ $0.accounts[name.key] }), account.standing == .active,
             !index.read({ $0.settings.isPaused(name) }),
             let post = try await posts.timelines.statuses([id], for: .member(account.name)).first?.original.post
@@ -65,11 +65,22 @@ package struct MailLinks: BlogService {
 
     // MARK: - Codes
 
-    private func code(for purpose: String, _ mailbox: Mailbox) async throws -> String {
-        ClientApplication.sign("\(purpose):\(mailbox.name):\(mailbox.address)", try await database.currentSecret())
+    private enum Purpose {
+        case stop
+        case answer(TupleID)
     }
 
-    private func mailbox(of name: AccountName, signing purpose: String, as code: String) async throws -> Mailbox? {
+    private func code(for purpose: Purpose, _ mailbox: Mailbox) async throws -> String {
+        let subject =
+            switch purpose {
+            case .stop: "stop mail"
+            case .answer(let event): "answer \(event)" + (mailbox.linkSeed.map { " \($0)" } ?? "")
+            }
+        return ClientApplication.sign(
+            "\(subject):\(mailbox.name):\(mailbox.address)", try await database.currentSecret())
+    }
+
+    private func mailbox(of name: AccountName, signing purpose: Purpose, as code: String) async throws -> Mailbox? {
         guard let mailbox = try await queue.mailbox(Mailbox.template(of: name)) else { return nil }
         // Digests are compared, so that the time tells nothing about the right code.
         return try await Secret.digest(code) == Secret.digest(self.code(for: purpose, mailbox)) ? mailbox : nil

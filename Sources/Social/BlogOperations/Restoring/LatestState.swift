@@ -12,6 +12,7 @@ struct LatestState: Equatable, Sendable {
     struct Standing: Equatable, Sendable {
         var role: Account.Role
         var standing: Account.Standing
+        var hasAlsoLeft = false
     }
 
     /// The state has everything that was written until then.
@@ -89,7 +90,8 @@ struct LatestState: Equatable, Sendable {
         if let logIndex { add(LatestStateStamp.fields(logIndex: logIndex)) }
         for session in sessions.values { add([.string("session"), .id(session.id)] + session.fields) }
         for (key, account) in accounts {
-            add(["account", key, account.role.rawValue, account.standing.rawValue].map { .string($0) })
+            let standing = account.standing.text(hasAlsoLeft: account.hasAlsoLeft)
+            add(["account", key, account.role.rawValue, standing].map { .string($0) })
         }
         for (key, reason) in reasons { add(["reason", key, reason].map { .string($0) }) }
         for fields in passwords.values { add([.string("password")] + fields) }
@@ -168,9 +170,9 @@ struct LatestState: Equatable, Sendable {
             sessions[session.digest] = session.shortened
         case ("account", 4):
             guard let key = fields[1].text, let role = fields[2].text.flatMap(Account.Role.init),
-                let standing = fields[3].text.flatMap(Account.Standing.init)
+                let (standing, hasAlsoLeft) = fields[3].text.flatMap(Account.Standing.read)
             else { return false }
-            accounts[key] = Standing(role: role, standing: standing)
+            accounts[key] = Standing(role: role, standing: standing, hasAlsoLeft: hasAlsoLeft)
         case ("reason", 3):
             guard let key = fields[1].text else { return false }
             reasons[key] = fields[2].text
@@ -224,7 +226,9 @@ extension LatestState {
     mutating func update(from index: BlogIndex.State) {
         sessions = index.accounts.mapSessions(\.shortened)
         access = index.members.access
-        accounts = index.accounts.byKeyWithDeleted.mapValues { Standing(role: $0.role, standing: $0.standing) }
+        accounts = index.accounts.byKeyWithDeleted.mapValues {
+            Standing(role: $0.role, standing: $0.standing, hasAlsoLeft: $0.hasAlsoLeft)
+        }
     }
 }
 

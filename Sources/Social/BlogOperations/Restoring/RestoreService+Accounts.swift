@@ -18,8 +18,10 @@ extension RestoreService {
             let name = spellings[key] ?? AccountName(key)
             let password = state.standing == .deleted ? nil : later.passwords[key]
             if now.accounts[key] == nil {
-                let standing = password == nil ? .deleted : state.standing
-                try await create(Account(id: .zero, name: name, role: state.role, standing: standing), password)
+                var account = Account(id: .zero, name: name, role: state.role, standing: state.standing)
+                account.hasAlsoLeft = state.hasAlsoLeft
+                if password == nil { account.standing = .deleted }
+                try await create(account, password)
             } else if index.read({ $0.accounts[key].map { clock.time(of: $0.id) < restored } ?? true }) {
                 continue
             }

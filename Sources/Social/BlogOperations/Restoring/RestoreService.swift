@@ -304,7 +304,8 @@ package struct RestoreService: BlogService {
             // An admin may want the account back, so its deletion is not repeated.
             case .deletedAccount where !isLastAdmin:
                 _ = try await accounts.change(action.name, byOperator: "operator", standing: .suspended)
-            case .suspension, .departure, .deletedAccount: _ = try await sessions.endSessions(of: action.name)
+            case .suspension, .departure, .deletedAccount:
+                try await database.commit(BlogTransaction().ending(.signOutEverywhere, of: action.name, by: "operator"))
             case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
             case .password: try await database.commit(BlogTransaction(Self.passwordSteps(action)))
             case .role, .deletedPosts, .editedPosts, .lostPosts, .lostAccount, .policy, .topicRights, .personalChoices,
@@ -387,7 +388,7 @@ package struct RestoreService: BlogService {
                 try await posts.dropWithheld(post)
                 // A restore by release 0.2.0 withheld nothing.
                 do {
-                    try await posts.delete(post, isNoted: false, as: user)
+                    try await posts.deleteAgain(post, as: user)
                 } catch let problem as BlogError where problem.kind == .notFound { continue }
             }
         }

@@ -33,7 +33,7 @@ struct UndoneActions {
                 gone.insert(account.name)
                 actions.append(UndoneAction(.suspension, account.name, detail: later.reasons[key] ?? ""))
             }
-            if new.standing == .left, account.standing != .left {
+            if new.standing == .left || new.hasAlsoLeft, !account.hasLeft {
                 gone.insert(account.name)
                 actions.append(UndoneAction(.departure, account.name))
             }

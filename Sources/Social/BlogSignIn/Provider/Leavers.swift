@@ -31,7 +31,7 @@ package struct Leavers: BlogService {
             fallthrough
         case .grant:
             try await checkIsNotPaused(account.name, .local)
-            return ([], nil)
+            return ([.absent(space: BlogSpaces.settings, .init(ProviderVisit.paused(account.name)))], nil)
         case .own(let arrival?):
             try await checkMayLink(account.name)
             steps = arrival.steps(toLink: account.name, at: clock.now)
@@ -93,15 +93,38 @@ package struct Leavers: BlogService {
             .compactMap { ProviderVisit($0.tuple.fields) }
     }
 
-    /// Gives every account the full time again.
-    func resumeAll() async throws {
-        for visit in try await visits() {
-            try await addTokens(of: visit)
-            let withdrawal = AccountEvent.pauseComing.withdrawal(from: visit.name, key: .zero)
-            try await database.submit(
-                BlogTransaction(ProviderVisit(of: visit.name, at: clock.now).replacement + [withdrawal]))
-            try await addTokens(of: visit)
+    /// Gives every account that is not paused the full time again.
+    func restartPeriods() async throws {
+        for visit in try await visits() where visit.state != .paused {
+            try await database.commitIfMatched(restart(of: visit))
         }
+    }
+
+    /// Marks the people whose accounts are paused as having left. Without a provider, they could not resume.
+    /// - Returns: their names.
+    func dismissPaused(byOperator who: AccountName) async throws -> [AccountName] {
+        var names: [AccountName] = []
+        for visit in try await visits() where visit.state == .paused {
+            var transaction = restart(of: visit)
+            guard var account = try await database.currentAccount(visit.name), !account.hasLeft else {
+                try await database.commitIfMatched(transaction)
+                continue
+            }
+            transaction.changeStanding(of: &account) { $0.leave() }
+            transaction.add(.auditEntry("left", who, account.name))
+            if try await database.commitIfMatched(transaction) != nil { names.append(account.name) }
+        }
+        return names
+    }
+
+    /// Nothing happens if the person has just signed in.
+    private func restart(of visit: ProviderVisit) -> BlogTransaction {
+        BlogTransaction(
+            if: .take(space: BlogSpaces.settings, .init(exactly: visit.fields)),
+            [
+                .write(ProviderVisit(of: visit.name, at: clock.now).fields, to: BlogSpaces.settings),
+                AccountEvent.pauseComing.withdrawal(from: visit.name, key: .zero),
+            ])
     }
 
     private func visit(of name: AccountName, _ consistency: Consistency = .linearizable) async throws -> ProviderVisit?
@@ -172,13 +195,14 @@ package struct Leavers: BlogService {
         steps += await database.steps(toMail: letter, to: visit.name)
         // Nothing happens if the person has just signed in, or another server was first.
         let former = Transaction.Guard.take(space: BlogSpaces.settings, .init(exactly: visit.fields))
-        try await database.commitIfMatched(
-            BlogTransaction(if: former, steps + [.write(next.fields, to: BlogSpaces.settings)]))
+        var transaction = BlogTransaction(if: former, steps + [.write(next.fields, to: BlogSpaces.settings)])
+        if state == .paused { transaction.end(.pause, of: visit.name, by: visit.name) }
+        try await database.commitIfMatched(transaction)
     }
 
     // MARK: - Keys
 
-    /// The tuplespace accepts a key by its token, without a look at the account.
+    /// A sign-in adds the tokens before it ends the pause, and may fail in between.
     private func removeTokens(of paused: [ProviderVisit]) async throws {
         guard !paused.isEmpty else { return }
         let valid = Set(try await admin.allTokens(consistency: .local).map(\.digest))
@@ -190,6 +214,7 @@ package struct Leavers: BlogService {
 
     private func addTokens(of visit: ProviderVisit) async throws {
         guard !visit.keys.isEmpty, let account = try await database.currentAccount(visit.name) else { return }
+        try await AccessCleanUp(database: database).removeRevokedTokens()
         func isInUse(_ key: TokenDigest) async throws -> Bool {
             try await server.count(SessionRecord.template(digest: key), in: BlogSpaces.sessions).count > 0
         }

@@ -61,7 +61,7 @@ package struct ProviderService: BlogService {
                 ))
         }
         // Nobody could sign in there while it was off.
-        if try await settings(.linearizable) == nil { try await sessions.leavers.resumeAll() }
+        if try await settings(.linearizable) == nil { try await sessions.leavers.restartPeriods() }
         try await replace(with: new, by: .operator(who), new.provider.issuer)
         return new
     }
@@ -73,13 +73,22 @@ package struct ProviderService: BlogService {
         try await replace(with: settings, by: who, "\(days) days")
     }
 
-    /// Allows the other ways again, and resumes paused accounts. Their links to the provider stay, in case it returns.
-    package func turnOff(byOperator who: AccountName) async throws {
-        try await replace(with: nil, by: .operator(who), "off")
-        try await sessions.leavers.resumeAll()
+    /// Allows the other ways again. Paused people count as having left. Links to the provider stay, in case it returns.
+    /// - Returns: the names of these people.
+    @discardableResult
+    package func turnOff(byOperator who: AccountName) async throws -> [AccountName] {
+        try await sessions.leavers.restartPeriods()
+        do {
+            let names = try await sessions.leavers.dismissPaused(byOperator: who)
+            let nobodyIsPaused = Transaction.Step.absent(space: BlogSpaces.settings, .init(ProviderVisit.paused()))
+            try await replace(with: nil, by: .operator(who), "off", checking: [nobodyIsPaused])
+            return names
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 
-    private func replace(with new: ProviderSettings?, by who: Administrator, _ detail: String) async throws {
+    private func replace(
+        with new: ProviderSettings?, by who: Administrator, _ detail: String, checking checks: [Transaction.Step] = []
+    ) async throws {
         let marker = ProviderSettings.markerLayout
         var steps: [Transaction.Step] = [
             .takeIfAny(space: marker.space, .init(marker.template())),
@@ -89,7 +98,7 @@ package struct ProviderService: BlogService {
             steps.append(.write(new.fields(try await database.mailSeal()), to: BlogSpaces.credentials))
             steps.append(.write(marker.fields(choice: .string("on")), to: marker.space))
         }
-        try await database.commit(steps, byAdmin: who)
+        try await database.commit(checks + steps, byAdmin: who)
     }
 
     static let isOff = BlogError(.invalid, "This site has no provider.")

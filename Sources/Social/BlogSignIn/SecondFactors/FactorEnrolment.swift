@@ -70,9 +70,8 @@ package struct FactorEnrolment: BlogService {
         try change(&factors)
         let codes = factors.recoveryCodes.isEmpty ? Self.renewCodes(of: &factors) : []
         try await save(
-            factors, for: user, steps + ticket.steps + [.auditEntry("add second factor", user.name, user.name, kind)])
-        // The other browsers have shown only the password.
-        if isFirst { try await sessions.endBrowserSessions(of: user.name, but: user.session) }
+            factors, for: user, steps + ticket.steps + [.auditEntry("add second factor", user.name, user.name, kind)],
+            ending: isFirst ? .firstSecondFactor : nil)
         return codes
     }
 
@@ -120,8 +119,7 @@ package struct FactorEnrolment: BlogService {
         transaction.add(contentsOf: empty.replacement)
         transaction.add(.auditEntry("reset second factors", administrator.name, account.name))
         transaction.add(contentsOf: await database.steps(toTell: account.name, of: .factorsChanged))
-        try await database.commit(transaction)
-        try await sessions.endBrowserSessions(of: account.name)
+        try await database.commit(transaction.ending(.secondFactorsReset, of: account.name, by: administrator.name))
         return true
     }
 
@@ -132,11 +130,14 @@ package struct FactorEnrolment: BlogService {
         return codes
     }
 
-    private func save(_ factors: SecondFactors, for user: SignedInUser, _ steps: [Transaction.Step]) async throws {
+    private func save(
+        _ factors: SecondFactors, for user: SignedInUser, _ steps: [Transaction.Step], ending end: AccessEnd? = nil
+    ) async throws {
         let notice = await database.steps(toTell: user.name, of: .factorsChanged)
+        var transaction = try BlogTransaction(for: user, atLeast: .user, steps + notice + factors.steps(at: clock.now))
+        if let end { transaction.end(end, of: user.name, by: user.name) }
         do {
-            try await database.commit(
-                BlogTransaction(for: user, atLeast: .user, steps + notice + factors.steps(at: clock.now)).essential)
+            try await database.commit(transaction.essential)
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.expiredTicket }
     }
 }

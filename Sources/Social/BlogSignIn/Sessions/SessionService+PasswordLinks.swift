@@ -82,7 +82,8 @@ extension SessionService {
         let link = Transaction.Guard.take(
             space: BlogSpaces.credentials, .init(Self.passwordLink(digest: Secret.digest(code).text)))
         let old = Transaction.Step.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
-        guard try await database.submit(BlogTransaction(if: link, [old] + change)) != nil else { throw Self.usedLink }
-        try await credentials.recover(account.name, by: maker, keepsMailbox: maker == account.name)
+        let transaction = BlogTransaction(if: link, [old] + change)
+            .ending(maker == account.name ? .mailedRecovery : .recovery, of: account.name, by: maker)
+        guard try await database.commitIfMatched(transaction) != nil else { throw Self.usedLink }
     }
 }

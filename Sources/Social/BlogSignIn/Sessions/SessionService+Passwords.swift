@@ -60,15 +60,12 @@ extension SessionService {
             await passwordChange(to: hash, of: user.name, by: user.name)
             + RecentSignIn.steps(
                 toRecord: user.name, user.session.digest, salt: hash.salt, for: BlogLimits.recentSignIn)
+        let old = Transaction.Step.take(space: BlogSpaces.credentials, .init(exactly: proof.password))
+        let transaction = try BlogTransaction(for: user, atLeast: .user, [old] + change).essential
         do {
-            try await database.commit(
-                BlogTransaction(
-                    for: user, atLeast: .user,
-                    [.take(space: BlogSpaces.credentials, .init(exactly: proof.password))] + change
-                ).essential
-            )
+            return try await database.commit(transaction.ending(.newPassword, of: user.name, by: user.name)).ended
+                .revocation
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
-        return try await endSessions(of: user.name, but: user.session)
     }
 
     func checkedHash(of password: String, for name: AccountName) async throws -> PasswordHash {
@@ -80,13 +77,8 @@ extension SessionService {
     /// The steps that follow the removal of the old password.
     func passwordChange(to hash: PasswordHash, of name: AccountName, by who: AccountName) async -> [Transaction.Step] {
         let notice = await database.steps(toTell: name, of: .passwordChanged)
-        return [
-            .write(hash.fields(key: name.key), to: BlogSpaces.credentials),
-            // End open links, so that nobody can use one that they find later in the user's mail.
-            PasswordLink.removal(mailedTo: name),
-            .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: name))),
-            .auditEntry("password", who, name),
-        ] + notice
+        return [.write(hash.fields(key: name.key), to: BlogSpaces.credentials), .auditEntry("password", who, name)]
+            + notice
     }
 
     /// Sets a new password for an operator, if a user forgot the old one. It ends every other way into the account.
@@ -97,7 +89,8 @@ extension SessionService {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         let change = try await passwordChange(to: checkedHash(of: new, for: account.name), of: account.name, by: who)
         let old = Transaction.Guard.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
-        guard try await database.submit(BlogTransaction(if: old, change)) != nil else { throw BlogError.noAccount }
-        return try await credentials.recover(account.name, by: who)
+        let transaction = BlogTransaction(if: old, change).ending(.recovery, of: account.name, by: who)
+        guard let receipt = try await database.commitIfMatched(transaction) else { throw BlogError.noAccount }
+        return receipt.ended.revocation
     }
 }

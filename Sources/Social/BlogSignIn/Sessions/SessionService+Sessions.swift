@@ -26,35 +26,6 @@ enum SignInWay {
     var allowsSensitiveActions: Bool { if case .provider(let isFresh) = self { isFresh } else { true } }
 }
 
-/// The number of sessions and tokens that were ended.
-package struct Revocation: Equatable, Sendable, CustomStringConvertible {
-    /// Browsers, applications and keys for programs.
-    package var sessions = 0
-    /// Tokens without a session, such as those that operators make by `starling admin token create`.
-    package var tokens = 0
-    /// The further things that a recovery has ended.
-    package var others: Set<AccountCredential.Kind> = []
-
-    package init(sessions: Int = 0, tokens: Int = 0) {
-        self.sessions = sessions
-        self.tokens = tokens
-    }
-
-    /// Whether no session and no token has ended.
-    package var isNothing: Bool { sessions == 0 && tokens == 0 }
-    /// One sentence for each of the `others` that the account's owner may miss.
-    package var notices: [Phrase] {
-        AccountCredential.Kind.allCases.filter(others.contains).compactMap(\.noticeOfEnd).reduce(into: []) {
-            if !$0.contains($1) { $0.append($1) }
-        }
-    }
-    /// For example `2 sign-ins and 1 token`.
-    package var description: String {
-        [(sessions, "sign-in"), (tokens, "token")].filter { $0.0 > 0 }
-            .map { "\($0.0) \($0.1)\($0.0 == 1 ? "" : "s")" }.joined(separator: " and ")
-    }
-}
-
 extension SessionService {
     /// Signs in with name and password: a browser, or an application in which the user has just signed up.
     /// - Returns: the session with its secret.
@@ -115,6 +86,7 @@ extension SessionService {
         _ proof: IdentityProof, by way: SignInWay, application: String, asking steps: [Transaction.Step]
     ) async throws -> NewSession {
         let (account, secret) = (proof.account, Secret())
+        try await AccessCleanUp(database: database).removeRevokedTokens()
         // Add the token first, while nobody has its secret. If the account loses its rights after this, the token is found and removed. If it lost
         // them before, no session is opened.
         _ = try await admin.setToken(Self.token(ofKey: secret.digest, account))
@@ -243,72 +215,14 @@ extension SessionService {
     }
 
     private func end(_ record: SessionRecord) async throws {
-        // Remove the token first. If the server crashes here, the session is still in the user's list.
-        if record.kind == .key { _ = try await admin.removeToken(record.digest) }
-        let taken = try await server.take(record.id, from: BlogSpaces.sessions)
-        // If the session was already gone, there is no event to wait for.
-        if taken.tuple != nil { await index.wait(for: taken.position) }
-        try await endPush(of: record)
+        try await database.commitIfMatched(BlogTransaction(ending: record))
     }
 
-    /// Deletes the push subscription of an ended session, which is not used any more.
-    private func endPush(of record: SessionRecord) async throws {
-        guard record.kind != .key else { return }
-        try await database.endPush(of: record.digest, by: record.name)
-    }
-
-    /// Ends all sessions and tokens of a user, except perhaps the current session. Codes for applications end, too.
+    /// Ends the user's other sessions, their tokens, and the codes for applications.
     @discardableResult
-    package func endSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws -> Revocation {
-        try await endCodes(of: name)
-        let sessions = try await end(SessionRecord.template(of: name), but: kept)
-        return Revocation(sessions: sessions, tokens: try await endTokens(of: name, but: kept))
-    }
-
-    func endBrowserSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws {
-        _ = try await end(SessionRecord.template(of: name, kind: .browser), but: kept)
-    }
-
-    /// Signs a user's apps out if the new role is higher. Their tokens were given to a person with fewer rights, perhaps for a stolen password.
-    /// Call this before the role changes, in case the server crashes, and again afterwards.
-    /// - Returns: the number of apps.
-    package func endApplications(of account: Account, beforeRole role: Account.Role) async throws -> Int {
-        guard role > account.role else { return 0 }
-        try await endCodes(of: account.name)
-        return try await end(SessionRecord.template(of: account.name, kind: .application))
-    }
-
-    private func endCodes(of name: AccountName) async throws {
-        let codes = AuthorizationCode.layout.template([.user: .name(name)])
-        while try await server.takeAll(codes, from: BlogSpaces.sessions, page: Page(limit: 100)).more {}
-    }
-
-    /// Ends a user's keys and tokens, because their rights have changed.
-    @discardableResult
-    package func endKeys(of name: AccountName) async throws -> Revocation {
-        let keys = SessionRecord.template(of: name, kind: .key)
-        return Revocation(sessions: try await end(keys), tokens: try await endTokens(of: name))
-    }
-
-    private func end(_ template: Template, but kept: SessionRecord? = nil) async throws -> Int {
-        var count = 0
-        while true {
-            let page = try await server.readAll(template, from: BlogSpaces.sessions, page: Page(limit: 100))
-            let records = page.tuples.compactMap(SessionRecord.init).filter { $0.digest != kept?.digest }
-            if records.isEmpty { return count }
-            for record in records { try await end(record) }
-            count += records.count
-        }
-    }
-
-    /// Ends all tokens of a user, whoever made them and however they spell the name. Otherwise they would keep rights that the user has lost.
-    private func endTokens(of name: AccountName, but kept: SessionRecord? = nil) async throws -> Int {
-        var count = 0
-        for token in try await admin.allTokens()
-        where AccountName(token.user).key == name.key && token.digest != kept?.digest {
-            if try await admin.removeToken(token.digest).wasThere { count += 1 }
-        }
-        return count
+    package func signOutEverywhere(but user: SignedInUser) async throws -> Revocation {
+        let transaction = BlogTransaction(for: user).ending(.signOutEverywhere, of: user.name, by: user.name)
+        return try await database.commit(transaction.essential).ended.revocation
     }
 
     // MARK: - Applications that act for somebody (RFC 6749)
@@ -366,34 +280,19 @@ extension SessionService {
 
     private func takeBack(whatWasGivenFor digest: String) async throws {
         let template = SessionRecord.layout.template([.origin: .string(digest)])
-        let taken = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 10))
-        if !taken.tuples.isEmpty { await index.wait(for: taken.position) }
-        for record in taken.tuples.compactMap(SessionRecord.init) { try await endPush(of: record) }
-    }
-
-    /// Whether the user is still signed in. This usually asks only this server's index, so it costs the cluster nothing.
-    package func isSignedIn(_ user: SignedInUser) async -> Bool {
-        if index.user(by: user.session.digest) != nil { return true }
-        if index.read({ $0.settings.isPaused(user.name) }) { return false }
-        // The session may be so new that this server's index does not know it.
-        do {
-            try await database.check(user)
-            return true
-        } catch {
-            if (error as? BlogError)?.kind != .signedOut { log.record(error, failingTo: "check a session") }
-            return false
+        for stored in try await server.readAllPages(template, from: BlogSpaces.sessions) {
+            if let record = SessionRecord(stored) { try await end(record) }
         }
     }
-}
 
-extension TupleStore {
-    /// All tokens that the cluster knows, ascending by digest. Only operators and admins may read them.
-    package func allTokens(consistency: Consistency = .linearizable) async throws(Failure) -> [TokenRecord] {
-        var found: [TokenRecord] = []
-        while true {
-            let page = try await tokens(after: found.last?.digest, consistency: consistency)
-            found += page.tokens
-            guard page.more else { return found }
-        }
+    /// Whether the user's session still has all the rights that it had, as far as this server's index knows.
+    package func keepsRights(_ user: SignedInUser) -> Bool {
+        guard let now = index.user(by: user.session.digest) else { return false }
+        return now.role >= user.role && (now.reader.hearsOfReports || !user.reader.hearsOfReports)
+    }
+
+    /// The same, once the index has everything that the cluster, or only this server, has applied.
+    package func isSignedIn(_ user: SignedInUser, _ consistency: Consistency = .linearizable) async -> Bool {
+        await log.attempt(to: "check a session") { try await database.catchUp(consistency) } != nil && keepsRights(user)
     }
 }

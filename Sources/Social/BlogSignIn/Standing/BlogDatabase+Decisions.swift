@@ -82,7 +82,7 @@ extension BlogDatabase {
             try await decisionsInForce(.suspension, about: decision.name).map(\.id) == [decision.id],
             var account = try await currentAccount(decision.name), account.standing == .suspended
         else { return }
-        transaction.set(.active, of: &account)
+        transaction.changeStanding(of: &account) { $0.liftSuspension() }
     }
 
     /// Ends a decision whose time is over, unless another server has just done so.
@@ -159,13 +159,5 @@ extension BlogTransaction {
             decision.ended = time
             save(decision)
         }
-    }
-
-    /// Changes the standing. The transaction fails if the account has changed since it was read.
-    package mutating func set(_ standing: Account.Standing, of account: inout Account) {
-        let known = Template(exactly: account.fields)
-        account.standing = standing
-        let found = replace(known, in: BlogSpaces.accounts, with: account.fields)
-        federate(.changeProfile(of: account.name, found))
     }
 }

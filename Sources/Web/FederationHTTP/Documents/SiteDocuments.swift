@@ -132,7 +132,7 @@ struct SiteDocuments: Sendable {
     }
 
     private func picture(_ image: AttachedPicture, of author: AccountName) async throws -> OutgoingNote.Picture {
-        let shown = microblog.pictures.shown(image, of: author, for: nil)
+        let shown = microblog.pictures.sent(image, of: author)
         var picture = OutgoingNote.Picture(
             url: origin + shown.address, mediaType: try await microblog.pictures.image(image.id)?.type ?? "",
             description: shown.image.description, width: shown.image.width, height: shown.image.height)

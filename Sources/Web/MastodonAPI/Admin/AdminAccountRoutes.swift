@@ -81,12 +81,12 @@ struct AdminAccountRoutes: APIArea {
         for path in ["unsuspend", "enable"] {
             routes.onModeration(.post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
                 let account = try call.account()
-                if account.standing == .suspended {
+                if path == "enable", account.hasLeft {
+                    try await accounts.formerMembers.bringBack(account.name, by: .user(user))
+                } else if account.standing == .suspended {
                     try await decisions.lift(.suspension, of: account.name, by: .user(user))
                 } else if path == "unsuspend" {
                     throw APIError.notAllowed
-                } else if account.standing == .left {
-                    try await accounts.formerMembers.bringBack(account.name, by: .user(user))
                 }
                 return call.respond(call.entities.moderatedAccount(try call.account()))
             }

@@ -28,9 +28,22 @@ extension Entities {
     }
 
     private func members(of account: Account) -> [UInt8] {
-        sources.cache.wholeAccounts.text(of: account, at: hashedOrigin, revision: sources.view.revision) {
-            whole(account).writtenMembers
+        let (texts, revision) = (sources.cache.wholeAccounts, sources.view.revision)
+        let shared = texts.text(of: account, at: hashedOrigin, revision: revision) { whole(account).writtenMembers }
+        guard hasSignedPictures(account) else { return shared }
+        return texts.text(of: account, at: hashedOrigin, for: session?.id ?? .max, revision: revision) {
+            JSON.object([.init(written: shared)]).adding(pictures(of: account)).writtenMembers
         }
+    }
+
+    /// Whether the addresses of the account's pictures differ for each session. The shared texts then leave them out.
+    private func hasSignedPictures(_ account: Account) -> Bool {
+        (account.profile.avatar != nil || account.profile.header != nil) && sources.access.isClosed
+    }
+
+    private func pictures(of account: Account) -> JSON {
+        let (avatar, header) = (JSON.string(avatar(of: account)), JSON.string(header(of: account)))
+        return ["avatar": avatar, "avatar_static": avatar, "header": header, "header_static": header]
     }
 
     /// - Parameter isSuccessor: whether this is the `moved` account of another one. Its own `moved` is left out, so that two accounts can name each other.
@@ -39,10 +52,10 @@ extension Entities {
         let source = EntityCache.AccountSource(
             account: account, people: people(namedBy: account.shownProfile),
             preferences: sources.accounts.preferences(of: account.name),
-            descriptions: sources.pictures.descriptions(ofProfile: account), isSigned: sources.access.isClosed,
+            descriptions: sources.pictures.descriptions(ofProfile: account), isSigned: hasSignedPictures(account),
             emoji: sources.pictures.emoji(of: account))
         let written = sources.cache.accounts.text(about: account.id, at: hashedOrigin, of: source) {
-            lasting(source).writtenMembers
+            lasting(source).adding(source.isSigned ? [:] : unsigned.pictures(of: account)).writtenMembers
         }
         var entity = JSON.object([
             .init(written: written), .init("followers_count", .count(counts.followers)),
@@ -51,8 +64,12 @@ extension Entities {
         ])
         if sources.federation.isLimited(account.name) { entity = entity.adding(["limited": true]) }
         guard !isSuccessor, let successor = sources.federation.successor(of: account) else { return entity }
-        return entity.adding(["moved": whole(successor, isSuccessor: true)])
+        let pictures = hasSignedPictures(successor) ? unsigned.pictures(of: successor) : [:]
+        return entity.adding(["moved": whole(successor, isSuccessor: true).adding(pictures)])
     }
+
+    /// The same without a session, for texts that all readers share.
+    private var unsigned: Entities { Entities(sources: sources, origin: origin) }
 
     private func people(namedBy profile: Profile) -> [Account] {
         ([profile.note] + profile.fields.map(\.value)).flatMap { sources.accounts.people(mentionedIn: $0) }
@@ -62,7 +79,6 @@ extension Entities {
     private func lasting(_ source: EntityCache.AccountSource) -> JSON {
         let account = source.account
         let (profile, preferences) = (account.shownProfile, source.preferences)
-        let (avatar, header) = (avatar(of: account), header(of: account))
         // Mentions lead to the account's own spelling: `@Bob` leads to bob.
         let renderer = TextHTML(origin: origin, people: source.people)
         let note = renderer.html(of: account.bio)
@@ -84,8 +100,6 @@ extension Entities {
             "hide_collections": .bool(preferences.hidesFollows), "created_at": .string(created(account)),
             "note": .string(note.markup), "url": .string(url(account)),
             "uri": .string(account.remoteID ?? origin + PagePath.id(ofPerson: account.name)),
-            "avatar": .string(avatar),
-            "avatar_static": .string(avatar), "header": .string(header), "header_static": .string(header),
             "emojis": emoji(source.emoji),
             "avatar_description": .string(source.descriptions.avatar),
             "header_description": .string(source.descriptions.header),
@@ -116,7 +130,7 @@ extension Entities {
     func avatar(of account: Account) -> String {
         origin
             + (account.remoteAvatar ?? account.shownProfile.avatar.map {
-                sources.pictures.address(ofProfilePicture: $0, of: account.name)
+                sources.pictures.address(ofProfilePicture: $0, of: account.name, for: session)
             }
                 ?? "/avatars/\(PercentCoding.encode(account.name.text)).png")
     }
@@ -124,7 +138,7 @@ extension Entities {
     private func header(of account: Account) -> String {
         origin
             + (account.remoteHeader ?? account.shownProfile.header.map {
-                sources.pictures.address(ofProfilePicture: $0, of: account.name)
+                sources.pictures.address(ofProfilePicture: $0, of: account.name, for: session)
             }
                 ?? "/headers/\(PercentCoding.encode(account.name.text)).png")
     }

@@ -43,7 +43,7 @@ extension Entities {
                 ? .string(time(account.id)) : self.account(account)["created_at"] ?? .null, "email": "", "ip": nil,
             "ips": [], "role": fullRole(account.role),
             "confirmed": true, "approved": .bool(applicant == nil && !sources.spam.isHeld(account.name)),
-            "disabled": .bool(account.standing == .left),
+            "disabled": .bool(account.hasLeft),
             "silenced": .bool(sources.decisions.isLimited(account.name)), "sensitized": false,
             "suspended": .bool(account.standing == .suspended),
             "locale": .text(preferences(of: account.name).language), "invite_request": .text(applicant?.reason),

@@ -10,14 +10,19 @@ struct Entities: Sendable {
     let origin: String
     /// The user who reads the entities, or nil if nobody is signed in.
     var reader: Reader?
+    /// The session for which the addresses of private pictures are signed.
+    var session: SessionRecord?
     /// See `SignedInUser.knowsBlur`.
     var knowsBlur: Bool
     /// The `Accept-Language` header of the request.
     var languages: String
     let hashedOrigin: HashedOrigin
 
-    init(sources: EntitySources, origin: String, reader: Reader? = nil, knowsBlur: Bool = true, languages: String = "")
-    {
+    init(
+        sources: EntitySources, origin: String, reader: Reader? = nil, session: SessionRecord? = nil,
+        knowsBlur: Bool = true, languages: String = ""
+    ) {
+        self.session = session
         self.sources = sources
         self.origin = origin
         self.reader = reader

@@ -17,7 +17,7 @@ final class EntityCache: Sendable {
         var people: [Account]
         var preferences: Preferences
         var descriptions = ProfileDescriptions()
-        /// Whether the site is closed, so that the addresses of profile pictures have signatures.
+        /// Whether the text lacks the addresses of the profile pictures, because those name a session.
         var isSigned = false
         var emoji: [CustomEmoji] = []
     }
@@ -51,8 +51,10 @@ final class AccountTexts: Sendable {
     private struct CacheKey: Hashable {
         var account: TupleID
         var origin: HashedOrigin
+        /// Zero for the text that all readers share.
+        var session: TupleID
 
-        func hash(into hasher: inout Hasher) { hasher.combine(account.rawValue ^ origin.hash) }
+        func hash(into hasher: inout Hasher) { hasher.combine(account.rawValue ^ origin.hash &+ session.rawValue) }
     }
 
     private struct Texts {
@@ -67,8 +69,11 @@ final class AccountTexts: Sendable {
     /// - Parameters:
     ///   - account: may be older than the revision, so a text for another version of the account is not used.
     ///   - revision: the index's revision before anything that `make` needs is read.
-    func text(of account: Account, at origin: HashedOrigin, revision: UInt64, _ make: () -> [UInt8]) -> [UInt8] {
-        let key = CacheKey(account: account.id, origin: origin)
+    func text(
+        of account: Account, at origin: HashedOrigin, for session: TupleID = .zero, revision: UInt64,
+        _ make: () -> [UInt8]
+    ) -> [UInt8] {
+        let key = CacheKey(account: account.id, origin: origin, session: session)
         let known = texts.withLock { $0.revision == revision ? $0.texts.value(for: key) : nil }
         if let known, known.account == account { return known.text }
         let text = make()

@@ -50,10 +50,9 @@ struct GroupRoutes: APIArea {
             return ["asked_back": .array(asked.map { .name($0) })]
         }
         on(.delete, "/members", in: &routes) { group, parameters, user in
-            try await groups.remove(AccountName(parameters.required("name")).plain, from: group.id, by: .user(user))
-            return [
-                "link_works": .bool(try await accounts.groupLinks.areKnownToRemovedMembers(of: group.id, for: user))
-            ]
+            let name = AccountName(try parameters.required("name")).plain
+            let isReplaced = try await groups.remove(name, from: group.id, by: .user(user))
+            return ["link_works": false, "link_replaced": .bool(isReplaced)]
         }
         for (method, isOwner) in [(HTTPRequest.Method.post, true), (.delete, false)] {
             on(method, "/owners", in: &routes) { group, parameters, user in

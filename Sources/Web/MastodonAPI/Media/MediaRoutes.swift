@@ -68,11 +68,11 @@ struct MediaRoutes: APIArea {
 
     private func picture(_ context: RequestContext, isSmall: Bool) async throws -> Response {
         let key = context.query.first { $0.name == "key" }?.value
-        // Pages and clients have an address with a key if they need one. Programs may send a token instead.
-        var reader = context.user?.reader
-        if reader == nil { reader = try? await sessions.user(showing: context.applicationToken)?.reader }
+        // Browsers send their cookie, and apps have a key in the address. Programs may send a token instead.
+        var user = try await parts.webSessions.user(context)
+        if user == nil { user = try? await sessions.user(showing: context.applicationToken) }
         guard let id = TupleID(context.parameter("id")),
-            let found = try await pictures.findPicture(id, key: key, for: reader)
+            let found = try await pictures.findPicture(id, key: key, for: user?.reader)
         else {
             throw APIError(.notFound, "not-found", "there is no such image")
         }

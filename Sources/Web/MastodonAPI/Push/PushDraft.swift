@@ -53,7 +53,9 @@ final class PushWriter: ServiceUser {
         let numbers = await notifications.numbers(of: name)
         let text = PushText(
             notice, type: type, number: numbers.number(of: notice.notification.id), token: token ?? "",
-            Entities(sources: sources, origin: subscription.origin, reader: .member(name)),
+            Entities(
+                sources: sources, origin: subscription.origin, reader: .member(name),
+                session: sessions.knownUser(by: subscription.session)?.session),
             in: Languages.best(for: language))
         let receiver = PushReceiver(
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)

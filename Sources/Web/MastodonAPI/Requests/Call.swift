@@ -19,7 +19,8 @@ final class Call: Sendable {
         self.parameters = parameters
         self.user = user
         entities = Entities(
-            sources: sources, origin: context.origin.baseURL, reader: user?.reader, knowsBlur: user?.knowsBlur ?? true,
+            sources: sources, origin: context.origin.baseURL, reader: user?.reader, session: user?.session,
+            knowsBlur: user?.knowsBlur ?? true,
             languages: context.request.headers[.acceptLanguage] ?? "")
     }
 

@@ -11,12 +11,15 @@ struct EventRenderer: Sendable {
         var knowsBlur: Bool
         /// Whether the reader may quote the post.
         var mayQuote: Bool
+        /// Nil if the event has no picture whose address names a session.
+        var session: SessionRecord?
 
-        init(_ client: StreamClient, reader: Reader?, mayQuote: Bool = false) {
+        init(_ client: StreamClient, reader: Reader?, mayQuote: Bool = false, isSigned: Bool = true) {
             self.reader = reader
             origin = client.origin
             knowsBlur = client.knowsBlur
             self.mayQuote = mayQuote
+            session = isSigned ? client.session : nil
         }
     }
 
@@ -32,7 +35,16 @@ struct EventRenderer: Sendable {
         StreamEvent(name, payload(entities(view)))
     }
 
+    /// Whether the text of a post differs for each session.
+    func isSigned(_ status: Status) -> Bool {
+        let post = status.original.post
+        return post.attachments.contains(where: \.needsReader) || post.quote?.status.map(isSigned) ?? false
+            || sources.access.isClosed
+    }
+
     private func entities(_ view: View) -> Entities {
-        Entities(sources: sources, origin: view.origin, reader: view.reader, knowsBlur: view.knowsBlur)
+        Entities(
+            sources: sources, origin: view.origin, reader: view.reader, session: view.session, knowsBlur: view.knowsBlur
+        )
     }
 }

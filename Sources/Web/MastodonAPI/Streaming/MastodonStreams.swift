@@ -107,7 +107,7 @@ package final class MastodonStreams: StreamRecipient {
         var events: [View: StreamEvent] = [:]
         for (audience, listeners) in table.all where audience.isHome {
             for listener in listeners.values {
-                let view = View(listener.client, reader: nil)
+                let view = View(listener.client, reader: nil, isSigned: false)
                 listener.hear(
                     &events[view, default: renderer.event("announcement", in: view) { $0.announcement(shown) }])
             }
@@ -159,11 +159,13 @@ package final class MastodonStreams: StreamRecipient {
         var events: [View: StreamEvent] = [:]
         // Apps offer a vote only if the poll says that this reader has given none.
         let hasPoll = status.original.post.results != nil
+        let isSigned = renderer.isSigned(status)
         for (audience, listeners) in sharing where !status.isHidden(in: audience.stream.place) {
             await pace.step()
             let mayQuote = audience.reader.map { reader in blog.ask { $0.posts.mayQuote(id, reader.name) } } ?? false
             for listener in listeners.values {
-                let view = View(listener.client, reader: hasPoll ? audience.reader : nil, mayQuote: mayQuote)
+                let view = View(
+                    listener.client, reader: hasPoll ? audience.reader : nil, mayQuote: mayQuote, isSigned: isSigned)
                 // Thousands of listeners may each have their own view of a large post.
                 if events.count >= 16, events[view] == nil { events.removeAll() }
                 listener.hear(&events[view, default: renderer.event(name, of: status, in: view)])

@@ -1,3 +1,5 @@
+import Microblog
+
 /// How one client wants the events of a stream written.
 struct StreamClient: Sendable {
     /// The client's name for the stream of a WebSocket, or nil for server-sent events.
@@ -6,6 +8,13 @@ struct StreamClient: Sendable {
     var origin: String
     /// See `SignedInUser.knowsBlur`.
     var knowsBlur: Bool
+    /// Nil for a visitor.
+    var session: SessionRecord?
+
+    init(of call: Call, label: [String]? = nil) {
+        self.label = label
+        (origin, knowsBlur, session) = (call.entities.origin, call.entities.knowsBlur, call.entities.session)
+    }
 
     func text(of event: inout StreamEvent) -> [UInt8] { label.map { event.message(on: $0) } ?? event.block }
 }

@@ -1,4 +1,5 @@
 import HTTPServer
+import MicroblogHTTP
 import StarlingCollections
 import Synchronization
 
@@ -12,14 +13,23 @@ final class StreamOutlet: Sendable {
     }
 
     /// The events that are ready for the client.
-    let texts = BoundedStream<[UInt8]>(count: 256, bytes: GatewayLimits.unreadEventBytes)
+    private let texts = BoundedStream<[UInt8]>(count: 256, bytes: GatewayLimits.unreadEventBytes)
     /// The personal events that have no text yet, and all events behind them.
     private let waiting = BoundedStream<Waiting>(count: 1_024, bytes: GatewayLimits.unreadEventBytes)
     /// The number of events in `waiting`, with the one whose text is being made.
     private let waitingCount = Atomic(0)
     private let connection: Connection
+    private let access: StreamAccess
 
-    init(connection: Connection) { self.connection = connection }
+    init(connection: Connection, access: StreamAccess) { (self.connection, self.access) = (connection, access) }
+
+    /// Writes the texts until the outlet is finished, or the client has lost its access.
+    func drain(_ write: ([UInt8]) async throws -> Void) async rethrows {
+        for await text in texts {
+            guard access.holds else { return }
+            try await write(text)
+        }
+    }
 
     func send(_ text: [UInt8]) {
         if waitingCount.load(ordering: .acquiring) == 0 { sendAhead(text) } else { add(.text(text), bytes: text.count) }

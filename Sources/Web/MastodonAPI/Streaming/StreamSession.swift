@@ -19,17 +19,15 @@ struct StreamSession: APIPart {
         var ticket: OpenRequests.Ticket?
     }
 
-    init(parts: APIParts, call: Call, socket: WebSocket) {
+    init(parts: APIParts, call: Call, socket: WebSocket, access: StreamAccess) {
         self.parts = parts
         self.call = call
         self.socket = socket
-        outlet = StreamOutlet(connection: call.context.connection)
+        outlet = StreamOutlet(connection: call.context.connection, access: access)
     }
 
     /// Writes events until the client disconnects, or stops reading.
-    func write() async throws {
-        for await text in outlet.texts { try await socket.send(text) }
-    }
+    func write() async throws { try await outlet.drain { try await socket.send($0) } }
 
     /// Makes the texts of the client's personal events until it disconnects.
     func makePersonalEvents() async { await PersonalEvents(parts: parts).run(for: outlet, in: call.context) }
@@ -71,7 +69,7 @@ struct StreamSession: APIPart {
             }
             let ticket: OpenRequests.Ticket? =
                 try following.isEmpty ? nil : openRequests.enter(.stream, for: call.context.caller.name)
-            let client = StreamClient(label: label, origin: call.entities.origin, knowsBlur: call.entities.knowsBlur)
+            let client = StreamClient(of: call, label: label)
             let place = streams.table.add(
                 .init(client: client, outlet: outlet), to: .init(stream: stream, reader: call.reader))
             following[label] = Followed(place: place, ticket: ticket)

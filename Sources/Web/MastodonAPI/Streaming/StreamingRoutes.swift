@@ -40,11 +40,12 @@ struct StreamingRoutes: APIArea {
         guard call.context.request.method != .head else { return response }
         response.body = ResponseBody { writer in
             let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
-            let outlet = StreamOutlet(connection: call.context.connection)
+            let outlet = StreamOutlet(
+                connection: call.context.connection, access: await StreamAccess(of: call.user, to: parts.microblog))
             // A line for a comment ends with one newline. Two would end an event, which some clients then fail to read.
             let thump = Array(":thump\n".utf8)
             outlet.send(thump)
-            let client = StreamClient(origin: call.entities.origin, knowsBlur: call.entities.knowsBlur)
+            let client = StreamClient(of: call)
             let place = streams.table.add(
                 .init(client: client, outlet: outlet), to: .init(stream: stream, reader: call.reader))
             defer { streams.table.remove(place) }
@@ -53,7 +54,6 @@ struct StreamingRoutes: APIArea {
                     while true {
                         // Heartbeats show clients and proxies that the stream is open.
                         try await Task.sleep(for: self.heartbeat)
-                        guard await self.mayListen(call) else { return }
                         outlet.sendAhead(thump)
                     }
                 }
@@ -62,7 +62,7 @@ struct StreamingRoutes: APIArea {
             defer { beating.cancel() }
             let making = Task { await PersonalEvents(parts: parts).run(for: outlet, in: call.context) }
             defer { making.cancel() }
-            for await text in outlet.texts { try await writer.write(text) }
+            try await outlet.drain { try await writer.write($0) }
         }
         return response
     }
@@ -70,8 +70,9 @@ struct StreamingRoutes: APIArea {
     /// - Parameter name: the first stream, or nil if the client names its streams later.
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
+        let access = await StreamAccess(of: call.user, to: parts.microblog)
         return try call.context.webSocket { socket in
-            let session = StreamSession(parts: parts, call: call, socket: socket)
+            let session = StreamSession(parts: parts, call: call, socket: socket, access: access)
             // It is outside the group, because the end of the connection must not wait for a commit.
             let making = Task { await session.makePersonalEvents() }
             defer { making.cancel() }
@@ -83,7 +84,7 @@ struct StreamingRoutes: APIArea {
                         while true {
                             // Pings are the heartbeats here.
                             try await Task.sleep(for: self.heartbeat)
-                            guard await self.mayListen(call) else { return }
+                            guard access.holds else { return }
                             socket.ping()
                         }
                     }
@@ -94,11 +95,5 @@ struct StreamingRoutes: APIArea {
                 }
             }
         }
-    }
-
-    /// A stream ends when its user signs out. A visitor's ends when the site closes.
-    private func mayListen(_ call: Call) async -> Bool {
-        guard let user = call.user else { return !access.isClosed }
-        return await sessions.isSignedIn(user)
     }
 }

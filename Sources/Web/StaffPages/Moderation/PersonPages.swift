@@ -44,11 +44,13 @@ struct PersonPages: PageArea {
             page.points = [
                 say("They are signed out everywhere, and get no more mail."),
                 say("They leave all groups. A group that only they own passes to its longest-standing member."),
-                say("They may still have a group’s link. Its owners can end it under Members."),
+                say("Their groups get new links, so that they cannot return by an old one."),
                 say("Their weekly events end after the next date."),
                 say("Their profile, posts and files stay. They can still download or delete them."),
             ]
-            if account.standing == .suspended { page.points.append(say("Their suspension ends.")) }
+            if account.standing == .suspended {
+                page.points.append(say("They stay suspended, and their posts stay hidden until the suspension ends."))
+            }
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
             return .form(page)
         }
@@ -65,7 +67,9 @@ struct PersonPages: PageArea {
                 let (name, say) = (AccountName(context.parameter("name")), context.language)
                 try await accounts.formerMembers.bringBack(name, by: .user(user))
                 try await groups.departures.settle()
-                return FlashMessage(say("\(name) is a member again."))
+                let isSuspended = accounts.account(named: name)?.standing == .suspended
+                return FlashMessage(
+                    isSuspended ? say("\(name) is back, but still suspended.") : say("\(name) is a member again."))
             }
         }
     }
@@ -113,7 +117,8 @@ struct PersonPages: PageArea {
                 button: say("Delete all posts"))
             let count = accounts.counts(of: account.name).posts
             page.paragraphs = [
-                say("\(count) posts and their pictures will be deleted from every server. This can’t be undone.")
+                say("\(count) posts and their pictures will be deleted from every server. This can’t be undone."),
+                Self.privatePostsStay(say),
             ]
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
             return .form(page)
@@ -124,12 +129,16 @@ struct PersonPages: PageArea {
                 let (count, isAll) = try await moderation.deletePosts(of: name, by: user)
                 return FlashMessage(
                     isAll
-                        ? say("All posts by \(name) have been deleted.")
+                        ? say("All posts by \(name) have been deleted.") + " " + Self.privatePostsStay(say)
                         : say(
                             "\(count) posts have been deleted, and there are more. Delete all posts again to continue.")
                 )
             }
         }
+    }
+
+    private static func privatePostsStay(_ say: Language) -> String {
+        say("Private posts and messages that you cannot read stay, unless they were reported.")
     }
 
     /// Performs an action on the person whom the address names, and shows the result on their page.
@@ -170,7 +179,7 @@ struct PersonPages: PageArea {
             about: (membership + [say("\(counts.posts) posts"), say("\(counts.followers) followers")]).joined(
                 separator: " · "),
             isSuspended: account.standing == .suspended, reason: reason.isEmpty ? nil : reason,
-            hasLeft: account.standing == .left, isSelf: isSelf,
+            hasLeft: account.hasLeft, isSelf: isSelf,
             canModerate: !isSelf && (account.role < user.role || isAdmin), canAdminister: !isSelf && isAdmin,
             measures: measures.forms(about: account, at: "/admin", viewer),
             roles: Account.Role.allCases.map {
@@ -202,6 +211,7 @@ struct PersonPages: PageArea {
                 say(
                     "This also deletes the posts with these pictures. The pictures in the profile stay. This can’t be undone."
                 ),
+                Self.privatePostsStay(say),
             ]
             page.links = [.init(text: say("Cancel"), url: "/admin/people/\(account.name)")]
             return .form(page)

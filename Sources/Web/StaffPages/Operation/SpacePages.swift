@@ -25,10 +25,8 @@ struct SpacePages: PageArea {
         viewers.onPage(&routes, "/spaces/:space/events", needs: .admin, by: .shared) { context, _, user in
             var tuples = tuples
             tuples.store = await tupleStore(of: user, for: context.parameter("space"))
-            return try await tuples.events(context, forPage: true) {
-                // The stream may have the rights of the role, and a browser stays signed in when it loses that.
-                await self.sessions.isSignedIn(user) && self.accounts.account(named: user.name)?.role == .admin
-            }
+            // These events come from the tuplespace, and may be ahead of the index.
+            return try await tuples.events(context, forPage: true) { await self.sessions.isSignedIn(user, .local) }
         }
     }
 

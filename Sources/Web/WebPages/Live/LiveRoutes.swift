@@ -56,6 +56,7 @@ struct LiveRoutes: PageArea {
     )
         async throws
     {
+        let access = await StreamAccess(of: user, to: parts.microblog)
         var (sent, event) = (LiveNumbers(), [UInt8]())
         // A count that fails is repeated with the next work.
         var stale = LiveNumbers.Kinds()
@@ -64,7 +65,6 @@ struct LiveRoutes: PageArea {
             // A flood of changes must not keep one page counting. The changes during this wait are counted together.
             if .now < nextCount { try await Task.sleep(until: nextCount) }
             let work = page.takeWork()
-            if work.needsSessionCheck, await !mayListen(user) { return }
             stale.formUnion(work.stale)
             stale.formUnion(work.lowered.filter { sent.counts[$0] ?? 0 > 0 })
             var numbers = sent
@@ -74,17 +74,13 @@ struct LiveRoutes: PageArea {
                 }
                 nextCount = .now + Self.pause
             }
+            guard access.holds else { return }
             // A change that this reader may not see sends nothing. Otherwise it would reveal that others write to each other.
             let isNews = numbers != sent || event.isEmpty && stale.isEmpty
             if isNews { (sent, event) = (numbers, numbers.event) }
             // Heartbeats repeat the state, because the page's script cannot hear comments.
             if isNews || work.needsHeartbeat && !event.isEmpty { try await writer.write(event) }
         }
-    }
-
-    private func mayListen(_ user: SignedInUser?) async -> Bool {
-        guard let user else { return !access.isClosed }
-        return await sessions.isSignedIn(user)
     }
 
     private func count(

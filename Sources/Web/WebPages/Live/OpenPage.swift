@@ -9,8 +9,6 @@ final class OpenPage: Sendable {
         var lowered: LiveNumbers.Kinds = []
         /// The page must get an event, even if the numbers are the same.
         var needsHeartbeat = false
-        /// The stream must end if its reader has been signed out.
-        var needsSessionCheck = false
     }
 
     /// Has an element whenever work waits, and ends with the stream.

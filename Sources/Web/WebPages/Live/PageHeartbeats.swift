@@ -3,7 +3,7 @@ import MicroblogHTTP
 
 /// Asks each open page for a heartbeat at its own moment of the period, so that requests never wait behind all pages.
 ///
-/// No change reports a filter that expires, an unfollow, or a session that ends on another device. So at one of its
+/// No change reports a filter that expires, or an unfollow. So at one of its
 /// `GatewayLimits.pageBeats` heartbeats, a page also counts everything again.
 package struct PageHeartbeats: Sendable {
     /// The number of moments in a period. It has no factor in common with `pageBeats`, so each moment has its share of
@@ -42,9 +42,7 @@ package struct PageHeartbeats: Sendable {
     private func wake(_ page: OpenPage, countingAll: Bool) {
         page.add { work in
             work.needsHeartbeat = true
-            guard countingAll else { return }
-            work.stale = LiveNumbers.all
-            work.needsSessionCheck = true
+            if countingAll { work.stale = LiveNumbers.all }
         }
     }
 }

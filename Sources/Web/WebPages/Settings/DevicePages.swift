@@ -49,7 +49,7 @@ struct DevicePages: PageArea {
         }
         routes.on(.post, SettingsPage.devices.rawValue) { context in
             try await forms.answer(context, showing: devicesPage) { user, _ in
-                try await sessions.endSessions(of: user.name, but: user.session)
+                try await sessions.signOutEverywhere(but: user)
                 let say = context.language
                 return say("You are signed out everywhere else.")
             }

@@ -79,17 +79,6 @@ struct FormerMemberTests {
         }
     }
 
-    @Test("may still have the group's link, so its owners are offered to end it")
-    func link() async throws {
-        try await TestChoir.use { (choir) async throws in
-            let links = choir.blog.accounts.groupLinks
-            try await links.create(for: choir.id, by: choir.bob)
-            #expect(try await !links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
-            try await leave("carol", choir.blog)
-            #expect(try await links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
-        }
-    }
-
     @Test("stays out of a deleted group that is brought back")
     func deletedGroup() async throws {
         try await TestChoir.use { (choir) async throws in
@@ -133,12 +122,47 @@ struct FormerMemberTests {
         }
     }
 
-    @Test("is no longer suspended, so the suspension's end cannot let them in")
-    func suspension() async throws {
+    @Test("stays suspended, and is active only once both have ended", arguments: [true, false])
+    func suspension(isLiftedFirst: Bool) async throws {
         try await TestChoir.use { (choir) async throws in
+            let (blog, post) = (choir.blog, try await choir.post("hello", as: choir.carol))
+            try await blog.decisions.decide(Measure(.suspension), about: "carol", by: staff)
+            try await leave("carol", blog)
+            #expect(choir.readers(post) == "carol")
+            for lifts in [isLiftedFirst, !isLiftedFirst] {
+                await expectProblem(.notAllowed) { _ = try await choir.test.signIn("carol") }
+                if lifts {
+                    try await blog.decisions.lift(.suspension, of: "carol", by: staff)
+                } else {
+                    try await bringBack("carol", blog)
+                }
+                #expect(choir.readers(post).contains("bob") == (lifts || isLiftedFirst))
+            }
+            _ = try await choir.test.signIn("carol")
+        }
+    }
+
+    @Test("is both suspended and gone after a restore of an earlier backup")
+    func suspensionRestored() async throws {
+        try await TestChoir.use { (choir) async throws in
+            let copy = try await TestBackup(of: choir.test.store)
             try await choir.blog.decisions.decide(Measure(.suspension), about: "carol", by: staff)
             try await leave("carol", choir.blog)
-            #expect(try await choir.blog.database.decisionsInForce(.suspension, about: "carol").isEmpty)
+            try await copy.goBack(from: choir.blog) { (blog) async throws in
+                let account = try await blog.database.currentAccount("carol")
+                #expect(account?.standing == .suspended && account?.hasLeft == true)
+            }
+        }
+    }
+
+    @Test("is not marked while suspended, as long as a server of the previous release could not read that")
+    func suspensionInUpgrade() async throws {
+        try await TestMicroblog.use {
+            $0.featureLevel = { Feature.previousRelease.level }
+        } _: { test in
+            try await test.microblog.decisions.decide(Measure(.suspension), about: "carol", by: staff)
+            await expectProblem(.notReady) { try await leave("carol", test.microblog) }
+            try await leave("bob", test.microblog)
         }
     }
 

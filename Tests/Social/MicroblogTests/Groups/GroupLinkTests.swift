@@ -40,24 +40,90 @@ struct GroupLinkTests {
         }
     }
 
-    @Test("After a removal, owners can end the links that the person may have", arguments: [false, true])
-    func removal(isInvitation: Bool) async throws {
+    enum Exit: CaseIterable { case removal, suspension, departure, deletion }
+
+    private func putOut(_ name: AccountName, by exit: Exit, _ choir: TestChoir) async throws {
+        let staff = Administrator.operator("a test")
+        switch exit {
+        case .removal: try await choir.groups.remove(name, from: choir.id, by: staff)
+        case .suspension: try await choir.blog.decisions.decide(Measure(.suspension), about: name, by: staff)
+        case .departure: try await choir.blog.accounts.formerMembers.markAsLeft(name, by: staff)
+        case .deletion: _ = try await choir.blog.accounts.deleteAccount(name, byOperator: "a test")
+        }
+    }
+
+    private func joins(_ name: AccountName, by code: String, _ choir: TestChoir) async throws -> Bool {
+        _ = try? await choir.blog.accounts.signUp(name: name, password: TestMicroblog.password, invitation: code)
+        return try await choir.blog.database.topicState(choir.id).isMember(name)
+    }
+
+    @Test(
+        "The group's link is replaced when a member is put out, and the old one says whom to ask",
+        arguments: Exit.allCases)
+    func replacement(exit: Exit) async throws {
         try await TestChoir.use { (choir) async throws in
-            let (accounts, code) = (choir.blog.accounts, try await code(isInvitation: isInvitation, choir))
-            let links = accounts.groupLinks
-            _ = try await accounts.invitedMembers.join(by: code, as: choir.mallory)
-            #expect(try await !links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
-            try await choir.groups.remove("mallory", from: choir.id, by: choir.owner)
-            #expect(try await links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
-            #expect(try await !links.areKnownToRemovedMembers(of: choir.id, for: choir.carol))
-            await expectProblem(.notAllowed) {
-                try await links.endLinks(knownToRemovedMembersOf: choir.id, by: choir.carol)
+            let (accounts, old) = (choir.blog.accounts, try await code(isInvitation: false, choir))
+            try await putOut("carol", by: exit, choir)
+            await #expect(
+                throws: BlogError(
+                    .notAllowed, "This link has been replaced. Ask @\(AccountName("alice")) for the new one.")
+            ) {
+                try await accounts.check(invitation: old)
             }
-            try await links.endLinks(knownToRemovedMembersOf: choir.id, by: choir.bob)
-            _ = try? await accounts.signUp(name: "eve", password: TestMicroblog.password, invitation: code)
-            #expect(try await !choir.blog.database.topicState(choir.id).isMember("eve"))
-            try await links.create(for: choir.id, by: choir.bob)
-            #expect(try await !links.areKnownToRemovedMembers(of: choir.id, for: choir.bob))
+            #expect(try await !joins("eve", by: old, choir))
+            let new = try await accounts.groupLinks.links(of: choir.id, for: choir.bob).compactMap(\.code)
+            #expect(notices(of: "bob", choir).contains { $0.hasPrefix("The group Choir has a new link") })
+            #expect(try await joins("fay", by: #require(new.first), choir) && new.count == 1)
+        }
+    }
+
+    @Test(
+        "An invitation for several people no longer leads into the group, and its host is told",
+        arguments: Exit.allCases)
+    func invitation(exit: Exit) async throws {
+        try await TestChoir.use { (choir) async throws in
+            let shared = try await code(isInvitation: true, choir)
+            let personal = try await choir.blog.accounts.invite(Invitation(groups: [choir.id]), by: choir.alice)
+            try await putOut("carol", by: exit, choir)
+            #expect(notices(of: "alice", choir).contains { $0.hasPrefix("An invitation of yours") })
+            #expect(try await !joins("eve", by: shared, choir))
+            #expect(try await joins("fay", by: #require(personal.code), choir))
+        }
+    }
+
+    @Test("Another owner gets the link of a host who is put out", arguments: Exit.allCases)
+    func host(exit: Exit) async throws {
+        try await TestChoir.use { (choir) async throws in
+            let links = choir.blog.accounts.groupLinks
+            try await choir.groups.setOwner("carol", true, of: choir.id, by: choir.owner)
+            try await links.create(for: choir.id, by: choir.carol)
+            try await putOut("carol", by: exit, choir)
+            let found = try await links.links(of: choir.id, for: choir.bob)
+            #expect(found.map(\.host) == ["bob"] && found.allSatisfy { $0.code != nil && $0.isForMembers })
+        }
+    }
+
+    @Test("Somebody who is suspended loses the invitation by which they came, and other links stay")
+    func signUp() async throws {
+        try await TestChoir.use { (choir) async throws in
+            let (accounts, link) = (choir.blog.accounts, try await code(isInvitation: false, choir))
+            let used = try #require(try await accounts.invite(Invitation(places: 9), by: choir.alice).code)
+            _ = try await accounts.signUp(name: "eve", password: TestMicroblog.password, invitation: used)
+            try await putOut("mallory", by: .suspension, choir)
+            try await accounts.check(invitation: used)
+            try await putOut("eve", by: .suspension, choir)
+            await expectProblem(.notAllowed) { try await accounts.check(invitation: used) }
+            try await accounts.check(invitation: link)
+        }
+    }
+
+    @Test("A removal by release 0.6.0, which replaced no link, ends the link too", arguments: [false, true])
+    func earlierRemoval(isInvitation: Bool) async throws {
+        try await TestChoir.use { (choir) async throws in
+            let code = try await code(isInvitation: isInvitation, choir)
+            let steps = GroupSteps(try await choir.blog.database.topicState(choir.id)).dismiss("carol", as: .removed)
+            try await choir.blog.database.commit(BlogTransaction(steps))
+            #expect(try await !joins("eve", by: code, choir))
         }
     }
 }

@@ -95,7 +95,7 @@ struct BackgroundImportTests {
     func everyKind() async throws {
         try await whileWaiting { site, instances, queue in
             #expect(site.blog.relationships.relationship(of: "bob", to: eve).isBlocking)
-            try await site.blog.sessions.endSessions(of: "bob")
+            try await site.blog.sessions.signOut(site.bob)
             try await instances.comeBack()
             #expect(try await queue.progress(of: "bob") == ImportProgress(total: 7, waiting: 1, failed: 0))
             #expect(try await site.takeEntries().contains { $0.action == .block && $0.to == [eve.text] })

@@ -15,6 +15,8 @@ package final class AccountTable: IndexTable {
     @exclusivity(unchecked) private var keysByID: [TupleID: String] = [:]
     /// By the digest of the session's token.
     @exclusivity(unchecked) private var sessions: [TokenDigest: SessionRecord] = [:]
+    /// The keys in `sessions`, by tuple id.
+    @exclusivity(unchecked) private var digests: [TupleID: TokenDigest] = [:]
 
     @exclusivity(unchecked) private var suspended: Set<AccountName> = []
     /// The people whose standing is `left`.
@@ -58,6 +60,7 @@ package final class AccountTable: IndexTable {
     package var byKeyWithDeleted: [String: Account] { byKey.merging(deleted) { existing, _ in existing } }
 
     package func session(for digest: TokenDigest) -> SessionRecord? { sessions[digest] }
+    func digest(ofSession id: TupleID) -> TokenDigest? { digests[id] }
     package var allSessions: Dictionary<TokenDigest, SessionRecord>.Values { sessions.values }
 
     package func mapSessions(_ transform: (SessionRecord) -> SessionRecord) -> [TokenDigest: SessionRecord] {
@@ -94,5 +97,6 @@ package final class AccountTable: IndexTable {
     func change(session stored: StoredTuple, isPresent: Bool) {
         guard let session = SessionRecord(stored) else { return }
         sessions[session.digest] = isPresent ? session : nil
+        digests[session.id] = isPresent ? session.digest : nil
     }
 }

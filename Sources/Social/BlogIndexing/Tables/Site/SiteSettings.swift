@@ -23,6 +23,8 @@ package final class SiteSettings: IndexTable {
     @exclusivity(unchecked) private var spamFilter = Latest<SpamFilter>()
     /// By account key.
     @exclusivity(unchecked) package private(set) var providerVisits: [String: ProviderVisit] = [:]
+    /// The records that wait for `AccessCleanUp`.
+    @exclusivity(unchecked) package private(set) var unfinishedAccessEnds: Set<TupleID> = []
 
     private static let undescribedSite = Site()
 
@@ -70,6 +72,8 @@ package final class SiteSettings: IndexTable {
             if isPresent || providerVisits[visit.name.key] == visit {
                 providerVisits[visit.name.key] = isPresent ? visit : nil
             }
+        } else if EndedAccess.layout.matches(fields) || TokenRevocation.layout.matches(fields) {
+            if isPresent { unfinishedAccessEnds.insert(id) } else { unfinishedAccessEnds.remove(id) }
         } else if let bytes = ClusterSecret.layout.row(fields)?[.bytes].bytes {
             secrets.apply(bytes, id, isPresent: isPresent)
         } else if let (number, bytes) = SecretVersion.read(fields) {

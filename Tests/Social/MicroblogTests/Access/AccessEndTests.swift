@@ -1,0 +1,152 @@
+import BlogIndexing
+@testable import BlogModel
+@testable import BlogSignIn
+@testable import BlogStore
+@testable import Microblog
+@testable import MicroblogFixtures
+import Testing
+import TupleSpace
+import Waiting
+
+/// `Tests/Access` tries every action and credential on real servers. These are the cases that it cannot arrange.
+@Suite("The end of an access")
+struct AccessEndTests {
+    private static let password = "quite another horse 99"
+
+    private func key(_ test: TestMicroblog) async throws -> SignedInUser {
+        try await test.microblog.sessions.makeKey(name: "bob", password: TestMicroblog.password, application: "").user
+    }
+
+    private func tokens(_ test: TestMicroblog) async throws -> [TokenDigest] {
+        try await test.microblog.database.admin.allTokens().map(\.digest)
+    }
+
+    private func sessions(_ test: TestMicroblog) async throws -> Int {
+        try await test.microblog.database.readAll(SessionRecord.template(of: "bob"), from: BlogSpaces.sessions).count
+    }
+
+    /// An operator recovers bob's account, and can commit nothing after the first transaction.
+    private func recoverAndCrash(_ test: TestMicroblog) async throws {
+        let (other, moment) = test.interrupted()
+        let hasCrashed = Latch()
+        moment.refuse { _ in
+            defer { hasCrashed.set() }
+            return hasCrashed.value ? Failure(.noLeader, "crashed") : nil
+        }
+        try await test.following(other) {
+            try await other.sessions.resetPassword(of: "bob", to: Self.password, byOperator: "a test")
+        }
+    }
+
+    @Test("needs no second commit for tokens, in any spelling of the name")
+    func tokensAtOnce() async throws {
+        try await TestMicroblog.use { test in
+            let (bob, others) = (try await key(test), TokenRecord(digest: Secret().digest, user: "carol"))
+            for token in [TokenRecord(digest: Secret().digest, user: "@Bob"), others] {
+                _ = try await test.microblog.database.admin.setToken(token)
+            }
+            #expect(try await tokens(test).count == 3)
+            try await recoverAndCrash(test)
+            #expect(try await tokens(test) == [others.digest])
+            #expect(await !test.microblog.sessions.isSignedIn(bob))
+        }
+    }
+
+    @Test("leaves the tokens to a job while a server of the previous release is a member")
+    func tokensLater() async throws {
+        try await TestMicroblog.use(level: Feature.previousRelease.level) { test in
+            _ = try await key(test)
+            try await recoverAndCrash(test)
+            #expect(try await sessions(test) == 0)
+            try await eventually("the token has ended") { try await tokens(test).isEmpty }
+            let new = try await test.microblog.sessions.makeKey(name: "bob", password: Self.password, application: "")
+            try await eventually("nothing is left") { !AccessCleanUp(database: test.microblog.database).isDue }
+            #expect(try await tokens(test) == [new.user.session.digest])
+        }
+    }
+
+    @Test("takes what an intruder makes after the credentials were read", arguments: [1, 3])
+    func intruder(count: Int) async throws {
+        try await TestMicroblog.use { test in
+            let (other, moment) = test.interrupted()
+            // The invitations are read after the sessions.
+            moment.set(afterReading: BlogSpaces.invitations) {
+                for _ in 0..<count { _ = try await key(test) }
+                #expect(try await sessions(test) == count)
+            }
+            try await test.following(other) {
+                try await other.sessions.resetPassword(of: "bob", to: Self.password, byOperator: "a test")
+            }
+            #expect(try await sessions(test) == 0)
+            #expect(try await tokens(test).isEmpty)
+        }
+    }
+
+    @Test("takes more sessions than one transaction has steps, and keeps the one that asks")
+    func manySessions() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            _ = try await key(test)
+            for kind in [SessionRecord.Kind.browser, .application] {
+                let steps: [Transaction.Step] = (0..<700).map { _ in
+                    let session = SessionRecord(digest: Secret().digest, name: "bob", kind: kind, application: "")
+                    return .write(session.fields, to: BlogSpaces.sessions)
+                }
+                try await blog.database.commit(BlogTransaction(steps))
+            }
+            #expect(try await blog.sessions.signOutEverywhere(but: bob) == Revocation(sessions: 1_401))
+            #expect(try await sessions(test) == 1)
+            #expect(await blog.sessions.isSignedIn(bob))
+            #expect(try await tokens(test).isEmpty)
+        }
+    }
+
+    @Test("holds the posts that an intruder has scheduled, also after a crash")
+    func scheduledPosts() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let time = blog.clock.now + .hours(1)
+            let planted = try await blog.posts.schedule(Draft(message: "planted"), at: time, as: bob)
+            try await recoverAndCrash(test)
+            await blog.posts.postScheduled(upTo: time, try await blog.database.permit())
+            let owner = try await blog.sessions.signIn(name: "bob", password: Self.password, application: "").user
+            try await eventually("the post is held") { try blog.posts.scheduledPost(planted.id, of: owner).isHeld }
+            _ = try await blog.posts.schedule(Draft(message: "the owner's"), at: time, as: owner)
+            await blog.posts.postScheduled(upTo: time, try await blog.database.permit())
+            #expect(blog.posts.scheduledPosts(StatusPage(limit: 9), of: owner).map(\.id) == [planted.id])
+        }
+    }
+
+    @Test("by a pause lets scheduled posts wait until the account resumes")
+    func pause() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
+            let time = blog.clock.now + .hours(1)
+            _ = try await blog.posts.schedule(Draft(message: "later"), at: time, as: bob)
+            var visit = ProviderVisit(of: "bob", at: blog.clock.now)
+            for (round, state) in [ProviderVisit.State.paused, .active].enumerated() {
+                visit.state = state
+                try await blog.database.commit(BlogTransaction(visit.replacement))
+                await blog.posts.postScheduled(upTo: time + .minutes(round), try await blog.database.permit())
+                #expect(blog.posts.scheduledPosts(StatusPage(limit: 9), of: bob).count == 1 - round)
+            }
+        }
+    }
+
+    @Test("is not undone by a return, even if an earlier release has left credentials")
+    func comeback() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, bob) = (test.microblog, try await key(test))
+            try await blog.events.calendars.createAddress(as: bob)
+            var (left, old) = (bob.account, BlogTransaction(federating: .nothing))
+            left.standing = .left
+            old.replace(Account.template(named: "bob"), in: BlogSpaces.accounts, with: left.fields)
+            try await blog.database.commit(old)
+            #expect(try await blog.sessions.credentials.all(of: "bob").map(\.kind) == [.calendarAddress])
+            try await blog.accounts.formerMembers.bringBack("bob", by: .operator("a test"))
+            #expect(try await blog.sessions.credentials.all(of: "bob").isEmpty)
+            #expect(try await sessions(test) == 0)
+            #expect(try await tokens(test).isEmpty)
+        }
+    }
+}
