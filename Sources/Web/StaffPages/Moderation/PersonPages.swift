@@ -222,7 +222,7 @@ struct PersonPages: PageArea {
                 let (count, isAll) = try await moderation.deletePictures(of: name, by: user)
                 return FlashMessage(
                     isAll
-                        ? say("All pictures by \(name) have been deleted.")
+                        ? say("All pictures by \(name) have been deleted.") + " " + Self.privatePostsStay(say)
                         : say(
                             "\(count) posts have been deleted, and there are more. Delete all pictures again to continue."
                         ))
