@@ -130,7 +130,9 @@ struct IrreversibleJobs: BlogService {
 
     private func cleanUpEndedAccess() async {
         let cleanUp = AccessCleanUp(database: database)
-        await runner.run("clean up after the end of an access", every: .milliseconds(500), if: { cleanUp.isDue }) { _ in
+        let isDue = { cleanUp.isDue || !cleanUp.halfExcluded.isEmpty }
+        await runner.run("clean up after the end of an access", every: .seconds(2), if: isDue) { _ in
+            try await cleanUp.finishExclusions()
             try await cleanUp.finish()
         }
     }

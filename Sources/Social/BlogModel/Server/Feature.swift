@@ -6,6 +6,8 @@
 package enum Feature: Sendable, CaseIterable {
     /// Everything that the previous release has.
     case previousRelease
+    /// Beside older servers, a `TokenRevocation` removes no token by itself.
+    case revocations
     /// Older servers cannot read an account that is suspended and has left.
     case leavingWhileSuspended
     /// Older servers serve a private picture only by a signature that names no reader.
@@ -14,7 +16,7 @@ package enum Feature: Sendable, CaseIterable {
     package var level: UInt32 {
         switch self {
         case .previousRelease: 13
-        case .leavingWhileSuspended, .picturesForReaders: 14
+        case .revocations, .leavingWhileSuspended, .picturesForReaders: 14
         }
     }
 }

@@ -6,8 +6,8 @@ import TupleSpace
 
 /// Does the work that is left after an `AccessEnd`. The request that ends the access calls it, and a job does so after a crash.
 ///
-/// Nothing that waits here has any effect: a push subscription needs its session, and no post is published before this has run. Only
-/// below `FeatureLevels.revocations` do tokens work until then. Several servers may do this at once. This needs no index.
+/// Nothing that waits here has any effect: a push subscription needs its session, and no post is published before this has run. Below
+/// `FeatureLevels.revocations`, it also removes a token that was made during the decision. Several servers may do this at once.
 package struct AccessCleanUp: BlogService {
     package let database: BlogDatabase
 
@@ -40,6 +40,23 @@ package struct AccessCleanUp: BlogService {
             }
             try await ended.forEachConcurrently { [admin] in _ = try await admin.removeToken($0) }
             _ = try await server.take(stored.id, from: BlogSpaces.settings)
+        }
+    }
+
+    /// The people who are out, but have sessions. Earlier releases end those only after the decision, and may crash in between.
+    package var halfExcluded: [Account] {
+        index.read { state in
+            guard state.accounts.hasExcluded else { return [] }
+            return Set(state.accounts.allSessions.map(\.name)).compactMap { state.accounts[$0.key] }
+                .filter { $0.standing != .active }
+        }
+    }
+
+    package func finishExclusions() async throws {
+        for account in halfExcluded {
+            let unchanged = BlogTransaction(if: .read(space: BlogSpaces.accounts, .init(exactly: account.fields)))
+            let kind: AccessEnd = account.standing == .left ? .departure : .suspension
+            try await database.commitIfMatched(unchanged.ending(kind, of: account.name, by: account.name))
         }
     }
 

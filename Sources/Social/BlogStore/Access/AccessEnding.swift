@@ -20,6 +20,7 @@ struct AccessEnding: BlogService {
         var steps: [Transaction.Step] = []
         /// The steps that do not fit. They are committed before the decision.
         var surplus: [[Transaction.Step]] = []
+        var revocation: TokenRevocation?
         var outcome = BlogTransaction.Receipt.Ended()
         /// The tuples on which the steps depend.
         var basis: [[Value]] = []
@@ -46,7 +47,8 @@ struct AccessEnding: BlogService {
                     guard try await database.submit(decision.preparation(steps)) != nil else { return nil }
                     continue
                 }
-                var whole = decision.resolved(with: plan.steps)
+                if narrowing.end?.kind != .pause { try await removeBesideOlderServers(plan.revocation) }
+                var whole = decision.resolved(with: plan.steps + [plan.revocation?.written].compactMap { $0 })
                 if let end = narrowing.end, end.name == decision.user, !end.kind.keepsOwnSession { whole.takeSession() }
                 guard var receipt = try await database.submit(whole) else { return nil }
                 receipt.ended = outcome
@@ -83,7 +85,8 @@ struct AccessEnding: BlogService {
         }
         guard let (kind, name, who) = narrowing.end else { return plan }
         if let session = narrowing.session {
-            plan.steps += Self.revocation(ofKeysAmong: [session]) + [EndedAccess(of: name, holdsPosts: false).written]
+            plan.revocation = Self.revocation(ofKeysAmong: [session])
+            plan.steps.append(EndedAccess(of: name, holdsPosts: false).written)
             return plan
         }
         let own = decision.user == name ? decision.session : nil
@@ -121,7 +124,8 @@ struct AccessEnding: BlogService {
         }
         for batch in tuples.batches(ofSteps: Self.room, removal).dropLast() {
             let sessions = batch.filter { $0.space == BlogSpaces.sessions }.compactMap { SessionRecord($0.stored) }
-            plan.surplus.append(batch.flatMap(removal) + Self.revocation(ofKeysAmong: sessions))
+            let revocation = Self.revocation(ofKeysAmong: sessions)?.written
+            plan.surplus.append(batch.flatMap(removal) + [revocation].compactMap { $0 })
         }
         for group in held {
             let one = Transaction.Step.takeIfAny(space: group.space, .init(group.template))
@@ -165,9 +169,16 @@ struct AccessEnding: BlogService {
 
     // MARK: - Tokens
 
-    private static func revocation(ofKeysAmong sessions: [SessionRecord]) -> [Transaction.Step] {
+    private static func revocation(ofKeysAmong sessions: [SessionRecord]) -> TokenRevocation? {
         let keys = sessions.filter { $0.kind == .key }.map(\.digest)
-        return keys.isEmpty ? [] : [TokenRevocation(digests: keys).written]
+        return keys.isEmpty ? nil : TokenRevocation(digests: keys)
+    }
+
+    /// Only upgraded servers would obey the revocation after a crash, and the admin may go back to the previous release instead. So the
+    /// tokens end before the decision. A pause needs no such care, because all servers remove the tokens that its record lists.
+    private func removeBesideOlderServers(_ revocation: TokenRevocation?) async throws(Failure) {
+        guard let revocation, !database.upgrade.offers(.revocations) else { return }
+        for digest in revocation.ended(among: try await admin.allTokens()) { _ = try await admin.removeToken(digest) }
     }
 
     /// The revocation names the user, so it also ends a key that is made at this moment.
@@ -181,6 +192,6 @@ struct AccessEnding: BlogService {
         // Operators may spell a name in any way.
         let users = Set(tokens.map(\.user) + [name.text]).sorted()
         let kept = (endsAll ? [] : tokens.map(\.digest)) + [own].compactMap { $0 }
-        plan.steps.append(TokenRevocation(users: users, kept: kept).written)
+        plan.revocation = TokenRevocation(users: users, kept: kept)
     }
 }

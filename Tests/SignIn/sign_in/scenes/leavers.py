@@ -115,7 +115,7 @@ def nobody_pauses_while_the_provider_is_down(site: Site) -> None:
     ann.wait_for_pause()
     site.cluster.operate("admin", "provider", "off")
     site.catch_up()
-    ann.expect_access("without a provider")
+    require(not any(ann.access().values()), f"without a provider, her access is {ann.access()}")
 
 
 @scene("provider")

@@ -52,7 +52,22 @@ struct AccessEndTests {
         }
     }
 
-    @Test("leaves the tokens to a job while a server of the previous release is a member")
+    @Test("removes the tokens first while a server of the previous release is a member")
+    func tokensFirst() async throws {
+        try await TestMicroblog.use(level: Feature.previousRelease.level) { test in
+            _ = try await key(test)
+            let store = InterruptedStore(test.store)
+            store.interruption.refuse { if case .statement = $0 { Failure(.noLeader, "crashed") } else { nil } }
+            let other = Microblog(store: store, settings: .init(featureLevel: { Feature.previousRelease.level }))
+            await #expect(throws: Failure.self) {
+                try await other.accounts.change("bob", byOperator: "a test", standing: .suspended)
+            }
+            #expect(try await sessions(test) == 1)
+            #expect(try await tokens(test).isEmpty)
+        }
+    }
+
+    @Test("leaves a token to a job if apply has not removed it")
     func tokensLater() async throws {
         try await TestMicroblog.use(level: Feature.previousRelease.level) { test in
             _ = try await key(test)
@@ -133,20 +148,33 @@ struct AccessEndTests {
         }
     }
 
+    /// Stores the standing alone, as an earlier release does before it crashes.
+    private func markAsLeft(_ account: Account, _ blog: Microblog) async throws {
+        var (left, transaction) = (account, BlogTransaction(federating: .nothing))
+        left.standing = .left
+        transaction.replace(Account.template(named: account.name), in: BlogSpaces.accounts, with: left.fields)
+        try await blog.database.commit(transaction)
+    }
+
+    @Test("is finished by a job if an earlier release has begun it")
+    func begunEarlier() async throws {
+        try await TestMicroblog.use { test in
+            try await markAsLeft(key(test).account, test.microblog)
+            try await eventually("the key has ended") { try await tokens(test).isEmpty }
+            #expect(try await sessions(test) == 0)
+        }
+    }
+
     @Test("is not undone by a return, even if an earlier release has left credentials")
     func comeback() async throws {
         try await TestMicroblog.use { test in
-            let (blog, bob) = (test.microblog, try await key(test))
+            let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             try await blog.events.calendars.createAddress(as: bob)
-            var (left, old) = (bob.account, BlogTransaction(federating: .nothing))
-            left.standing = .left
-            old.replace(Account.template(named: "bob"), in: BlogSpaces.accounts, with: left.fields)
-            try await blog.database.commit(old)
+            try await blog.sessions.signOut(bob)
+            try await markAsLeft(bob.account, blog)
             #expect(try await blog.sessions.credentials.all(of: "bob").map(\.kind) == [.calendarAddress])
             try await blog.accounts.formerMembers.bringBack("bob", by: .operator("a test"))
             #expect(try await blog.sessions.credentials.all(of: "bob").isEmpty)
-            #expect(try await sessions(test) == 0)
-            #expect(try await tokens(test).isEmpty)
         }
     }
 }

@@ -40,6 +40,8 @@ package final class AccountTable: IndexTable {
 
     /// - Parameter name: in the account's own spelling.
     package func isSuspended(_ name: AccountName) -> Bool { suspended.contains(name) }
+    /// Whether anybody is suspended or has left.
+    package var hasExcluded: Bool { !suspended.isEmpty || !formerMembers.isEmpty }
     var suspendedCount: Int { suspended.count }
 
     /// Whether another account goes by the same name, apart from case, accents and spaces.
