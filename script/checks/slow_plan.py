@@ -60,7 +60,7 @@ def server_jobs() -> list[Job]:
     community = "script/chaos --community --all"
     commands = {f"community/{part}": f"{community} --part {part} --jobs 1 --program {PROGRAM}" for part in parts_of(community)}
     commands["framing/seeds"] = f"Tests/Framing/run {PROGRAM} --start {full_plan.FRAMING_SEEDS} --seeds 30000"
-    commands["access/all"] = f"Tests/Access/run {PROGRAM}"
+    commands |= {f"access/{victim}": f"Tests/Access/run {PROGRAM} --victim {victim}" for victim in parts_of("Tests/Access/run")}
     commands["audience/seeds"] = f"Tests/Audience/run {PROGRAM} --start 2 --seeds 5"
     commands["club/seeds"] = f"Tests/Club/run {PROGRAM} --start 2 --seeds 5"
     commands["club/provider"] = f"Tests/Club/run {PROGRAM} --part provider"

@@ -43,6 +43,8 @@ class Action(NamedTuple):
     # A step that comes first and is never killed, and the tags that it ends.
     prepare: Step = lambda _: None
     ended_before: Set[str] = frozenset()
+    # Whether it may also close the streams of sessions that stay. The runs with a kill show that they can connect again.
+    closes_streams: bool = False
     # Probes with these tags are left out.
     untried: Set[str] = frozenset()
 
@@ -157,15 +159,16 @@ ACTIONS = (
         has_no_factor,
     ),
     Action("promotion", "promotion", sends(admin, PERSON, ROLE, role="moderator"), PROMOTED, IS_MODERATOR, ("member",)),
-    Action("demotion", "demotion", sends(admin, PERSON, ROLE, role="user"), DEMOTED, IS_MEMBER),
-    Action("demotion-by-operator", "demotion", operator("user", "role", NAME, "user"), DEMOTED, IS_MEMBER),
+    Action("demotion", "demotion", sends(admin, PERSON, ROLE, role="user"), DEMOTED, IS_MEMBER, closes_streams=True),
+    Action("demotion-by-operator", "demotion", operator("user", "role", NAME, "user"), DEMOTED, IS_MEMBER, closes_streams=True),
     Action("suspension", "suspension", SUSPEND, PUT_OUT, IS_SUSPENDED, BOTH, LIFT),
     Action("suspension-by-operator", "suspension", operator("user", "disable", NAME), PUT_OUT, IS_SUSPENDED, ("member",), LIFT),
     Action("departure", "departure", LEAVE, PUT_OUT, HAS_LEFT, BOTH, BRING_BACK),
     Action("departure-by-operator", "departure", operator("user", "left", NAME), PUT_OUT, HAS_LEFT, ("member",), BRING_BACK),
     Action("lifting", "comeback", LIFT, FOR_GOOD, lambda v: not IS_SUSPENDED(v), prepare=SUSPEND, ended_before=PUT_OUT),
     Action("bringing-back", "comeback", BRING_BACK, FOR_GOOD, lambda v: not HAS_LEFT(v), prepare=LEAVE, ended_before=PUT_OUT),
-    Action("deletion", "deletion", sends(own, "/account/password", "/account/delete", confirmed="yes"), PUT_OUT, is_deleted, ("member",)),
+    # Nobody has put out a person who deletes their own account, so the group's link stays.
+    Action("deletion", "deletion", sends(own, "/account/password", "/account/delete", confirmed="yes"), RECOVERED, is_deleted, ("member",)),
     Action("deletion-by-operator", "deletion", operator("user", "delete", NAME, "--yes"), PUT_OUT, is_deleted),
     Action("pause", "pause", pause, PAUSED, profiles=("absentee",), undo=by_provider, stays_ended=frozenset(), untried=UNTRIED_IN_PAUSE),
     Action("removal", "", remove_from_group, {"group", "groupLink"}, profiles=BOTH),

@@ -1,6 +1,7 @@
 """Kills a server at each commit of each action that narrows access, restarts it, and tries every credential and stream."""
 
 import argparse
+import sys
 import tempfile
 import time
 from collections.abc import Iterator
@@ -66,6 +67,9 @@ def main() -> None:
     parser.add_argument("--victim", action="append", choices=PROFILES, help="only this kind of account; repeat it for more")
     parser.add_argument("--jobs", type=int, default=2, help="the number of sites at once")
     parser.add_argument("--verbose", action="store_true", help="also list the states that are right")
+    if sys.argv[1:] == ["--list-parts"]:
+        print(*PROFILES)
+        return
     options = parser.parse_args()
     lacking = omissions()
     print("\n".join(["FAILED: completeness", *(f"  {line}" for line in lacking)]) if lacking else "passed: completeness", flush=True)

@@ -78,6 +78,10 @@ class Connection:
         if status in (101, 200):
             wait_until(lambda: sign in self.text, f"{self.path} begins", PATIENCE)
 
+    def has_ended(self) -> bool:
+        """Whether the server has sent the last chunk of the response, or a frame that closes the WebSocket."""
+        return self.text.endswith("\r\n0\r\n\r\n") or bool(re.search("\x88[\x00-\x7d][^{}]*\\Z", self.text))
+
     def count(self, name: str) -> int:
         """The highest number of this name in the events of `/live`."""
         return max(map(int, re.findall(rf'"{name}":(\d+)', self.text)), default=0)
@@ -158,11 +162,23 @@ class Streams(ExitStack):
         found |= {name for name, (connection, number) in self.pages.items() if connection.count(number) > self.counts[name]}
         return found | {f"{phone}'s push" for phone in self.pushed()}
 
-    def await_news(self, expected: set[str]) -> set[str]:
-        """Returns the streams that the news has reached. The others have had time until shortly after the witness got it."""
+    def closed(self) -> set[str]:
+        """The streams of apps and pages that the server has closed. Their clients connect again by themselves."""
+        found = {name + suffix for name, connection in self.apps.items() if connection.has_ended() for suffix in ("", " of the group")}
+        return found | {name for name, (connection, _) in self.pages.items() if connection.has_ended()}
+
+    def await_news(self, expected: set[str], *, may_close: bool = False) -> set[str]:
+        """Returns the streams that the news has reached. The others have had time until shortly after the witness got it.
+
+        With `may_close`, an expected stream also counts if the server has closed it.
+        """
+
+        def served() -> set[str]:
+            return self.reached() | (expected & self.closed() if may_close else set())
+
         wait_until(lambda: f"{self.word}-group" in self.witness.text and "witness" in self.pushed(), "the witness has the news", PATIENCE)
         earliest = time.monotonic() + QUIET
         with suppress(Failed):
-            wait_until(lambda: expected <= self.reached(), "the news arrives", PATIENCE)
+            wait_until(lambda: expected <= served(), "the news arrives", PATIENCE)
         time.sleep(max(0, earliest - time.monotonic()))
-        return self.reached()
+        return served()

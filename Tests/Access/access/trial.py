@@ -4,11 +4,11 @@ from collections.abc import Collection, Iterator
 from itertools import count
 from typing import NamedTuple
 
-from servers import Failed
+from servers import Failed, wait_until
 
-from .actions import Action
+from .actions import Action, Step
 from .probes import AT_ONCE, IN_TURN, Probe, admits, app_gets, attempt, is_published, try_at_once
-from .site import Site
+from .site import PATIENCE, Site
 from .streams import STREAMS, Stream, Streams
 from .victim import Profile, Victim
 
@@ -61,7 +61,8 @@ class Trial:
             if not streams:
                 listening.open()
                 listening.write_news(listening.last_word)
-            reached = listening.await_news({stream.name for stream in STREAMS if due.get(stream.name)})
+            may_close = bool(streams and action and action.closes_streams)
+            reached = listening.await_news({stream.name for stream in STREAMS if due.get(stream.name)}, may_close=may_close)
         found |= {stream.name: stream.name in reached for stream in STREAMS}
         alive, lost = ([name for name, works in due.items() if found[name] != works and works == kept] for kept in (False, True))
         faults = [f"{label}: {', '.join(names)}" for label, names in (("STILL WORKS", alive), ("LOST", lost)) if names]
@@ -125,12 +126,17 @@ class Trial:
             # The probes have used up some credentials, so the return begins with the data as the kill left it.
             site.load(image)
             site.start()
-            if "scheduledPost" not in action.stays_ended:
-                # The post falls due first, so it must have waited.
-                is_published(self.victim)
-            action.undo(self.victim)
+            self.let_return(action.undo, keeps_post="scheduledPost" not in action.stays_ended)
             outcomes.append(self.probe(f"return after the {moment}", None, action.stays_ended))
         return outcomes
+
+    def let_return(self, undo: Step, *, keeps_post: bool) -> None:
+        """A scheduled post that stays falls due before the return. The server tries it again within some seconds."""
+        if keeps_post:
+            is_published(self.victim)
+        undo(self.victim)
+        if keeps_post:
+            wait_until(lambda: is_published(self.victim), "the post that has waited is published", PATIENCE)
 
     def with_kills(self, action: Action, *, stops_at_decision: bool) -> Iterator[Outcome]:
         is_decided = False
