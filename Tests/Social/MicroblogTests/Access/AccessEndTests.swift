@@ -123,11 +123,11 @@ struct AccessEndTests {
             let time = blog.clock.now + .hours(1)
             let planted = try await blog.posts.schedule(Draft(message: "planted"), at: time, as: bob)
             try await recoverAndCrash(test)
-            await blog.posts.postScheduled(upTo: time, try await blog.database.permit())
+            try await blog.posts.postScheduled(upTo: time)
             let owner = try await blog.sessions.signIn(name: "bob", password: Self.password, application: "").user
             try await eventually("the post is held") { try blog.posts.scheduledPost(planted.id, of: owner).isHeld }
             _ = try await blog.posts.schedule(Draft(message: "the owner's"), at: time, as: owner)
-            await blog.posts.postScheduled(upTo: time, try await blog.database.permit())
+            try await blog.posts.postScheduled(upTo: time)
             #expect(blog.posts.scheduledPosts(StatusPage(limit: 9), of: owner).map(\.id) == [planted.id])
         }
     }
@@ -142,7 +142,7 @@ struct AccessEndTests {
             for (round, state) in [ProviderVisit.State.paused, .active].enumerated() {
                 visit.state = state
                 try await blog.database.commit(BlogTransaction(visit.replacement))
-                await blog.posts.postScheduled(upTo: time + .minutes(round), try await blog.database.permit())
+                try await blog.posts.postScheduled(upTo: time + .minutes(round))
                 #expect(blog.posts.scheduledPosts(StatusPage(limit: 9), of: bob).count == 1 - round)
             }
         }

@@ -147,7 +147,7 @@ struct RestoredAccessTests {
             preferences.hidesFollows = .random(using: &random)
             try await blog.accounts.set(preferences, as: user)
         case 22: try await blog.relationships.relate(other, .block, isSet, as: user)
-        default: _ = try await blog.sessions.endSessions(of: name)
+        default: try await blog.database.commit(BlogTransaction().ending(.signOutEverywhere, of: name, by: name))
         }
     }
 
