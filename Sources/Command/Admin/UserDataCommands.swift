@@ -46,7 +46,9 @@ struct UserListCommand: AsyncParsableCommand {
         if names { return accounts.forEach { Terminal.line($0.name.text) } }
         var table = Table(("NAME", .left), ("ROLE", .left), ("STANDING", .left), ("SINCE", .left))
         for account in accounts {
-            table.add(account.name.text, account.role.rawValue, account.standing.rawValue, since(account))
+            table.add(
+                account.name.text, account.role.rawValue, account.standing.text(hasAlsoLeft: account.hasAlsoLeft),
+                since(account))
         }
         table.lines.forEach { Terminal.line($0) }
     }

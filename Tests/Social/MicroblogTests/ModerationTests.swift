@@ -114,10 +114,8 @@ struct ModerationTests {
                 if case .statement = operation { isSuspended.withLock { $0 = true } }
                 return nil
             }
-            await #expect(throws: Failure(.noLeader, "the server has crashed")) {
-                _ = try await other.decisions.decide(
-                    Measure(.suspension), about: "bob", by: .user(alice), resolvingReports: true)
-            }
+            try await other.decisions.decide(
+                Measure(.suspension), about: "bob", by: .user(alice), resolvingReports: true)
             try await eventually("bob is suspended") { blog.accounts.account(named: "bob")?.standing == .suspended }
             #expect(try await blog.moderation.reports(for: alice).reports.isEmpty)
             #expect(try await blog.moderation.allReports(isResolved: true, for: alice).count == 1)

@@ -188,9 +188,7 @@ struct RaceTests {
                 if case .statement = operation { isOver.withLock { $0 = true } }
                 return nil
             }
-            await #expect(throws: Failure.self) {
-                _ = try await other.accounts.setStanding(.suspended, of: "bob", by: alice)
-            }
+            _ = try await other.accounts.setStanding(.suspended, of: "bob", by: alice)
             try await eventually("nobody is signed in") { try await blog.sessions.user(showing: secret) == nil }
         }
     }

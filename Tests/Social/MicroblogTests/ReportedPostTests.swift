@@ -48,7 +48,8 @@ struct ReportedPostTests {
             let shown = try #require(try await found(test).first)
             #expect(shown.change == .deleted && shown.status.original.post.message == "you pumpkin")
             let picture = try #require(shown.status.original.post.attachments.first)
-            let key = try #require(picture.address.split(separator: "=").last.map(String.init))
+            let address = blog.pictures.signed(picture, for: alice.session).address
+            let key = try #require(address.split(separator: "=").last.map(String.init))
             let bytes = try await blog.pictures.picture(picture.image.id, key: key, for: nil)?.content.bytes()
             #expect(bytes == Array(smallGIF().utf8))
             for reader in [nil, "bob", "carol", "alice"] as [AccountName?] {
@@ -267,9 +268,10 @@ struct ReportedPostTests {
             let post = try await blog.posts.post(draft, as: bob)
             try await report(post, by: "carol", test)
             let picture = try #require(try await found(test).first?.status.original.post.attachments.first)
-            let key = picture.address.split(separator: "=").last.map(String.init)
+            let moderator = try await test.signIn("alice").reader
+            #expect(try await blog.pictures.findPicture(picture.image.id, key: nil, for: "mallory") == nil)
             func isSeen() async throws -> Bool {
-                try await blog.pictures.findPicture(picture.image.id, key: key, for: "alice") != nil
+                try await blog.pictures.findPicture(picture.image.id, key: nil, for: moderator) != nil
             }
             #expect(try await isSeen())
             _ = try await blog.posts.delete(post, as: bob)

@@ -200,29 +200,19 @@ struct ShownEndTests {
         }
     }
 
-    @Test("An ended suspension refuses no sign-in and no scheduled post, even before a job has ended it")
+    @Test("An ended suspension refuses no sign-in, even before a job has ended it")
     func suspension() async throws {
         let test = TestMicroblog(clock: wall.clock)
         let blog = test.microblog
         // Only the index runs.
         try await test.following(blog) {
             _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password)
-            for name in ["bob", "carol"] as [AccountName] {
-                _ = try await blog.accounts.create(
-                    name: name, password: TestMicroblog.password, role: .user, by: "a test")
-                let user = try await test.signIn(name)
-                if name == "carol" {
-                    _ = try await blog.posts.schedule(Draft(message: "back"), at: blog.clock.now + .days(9), as: user)
-                }
-                try await blog.decisions.decide(Measure(.suspension, days: 7), about: name, by: .operator("a test"))
-            }
+            _ = try await blog.accounts.create(name: "bob", password: TestMicroblog.password, role: .user, by: "a test")
+            try await blog.decisions.decide(Measure(.suspension, days: 7), about: "bob", by: .operator("a test"))
             wall.advance(by: .days(6))
             await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }
-            // A post that is more than a day overdue is not published.
-            wall.advance(by: .days(3) + .hours(1))
+            wall.advance(by: .days(3))
             #expect(try await test.signIn("bob").account.standing == .active)
-            try await blog.posts.postScheduled(upTo: blog.clock.now)
-            #expect(blog.index.read { $0.people.hasPosts(by: "carol") })
         }
     }
 }

@@ -24,7 +24,7 @@ struct GroupOwnerPageTests {
             let removal = try await send(path + "/members/bob", [("role", "none")], as: club.alice)
             let new = String(try #require(removal.body.firstMatch(of: link)?.1))
             #expect(try await club.alice.page(path + "/link").contains(new) && new != old)
-            #expect(try await club.bob.browser.get(old).body.contains("Ask @alice for the new one."))
+            #expect(try await club.bob.browser.get(old).body.contains("Ask @alice for a new one."))
         }
     }
 

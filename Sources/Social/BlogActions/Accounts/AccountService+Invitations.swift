@@ -151,7 +151,7 @@ extension AccountService {
         let remains = try await database.readAll(
             ReplacedLink.layout.template([.digest: .string(digest)]), from: ReplacedLink.layout.space)
         if let contact = ReplacedLink.layout.row(remains.last)?[.contact].name {
-            throw BlogError(.notAllowed, "This link has been replaced. Ask @\(contact) for the new one.")
+            throw BlogError(.notAllowed, "This link no longer works. Ask @\(contact) for a new one.")
         }
         throw BlogError(.notAllowed, "This invitation is no longer valid. Ask for a new one.")
     }

@@ -70,22 +70,18 @@ package struct InvitedGroups: BlogService {
 
     /// A group's link ends with its group, or with its host's right. Other invitations still create accounts then.
     func hasEnded(_ invitation: Invitation) -> Bool {
-        guard invitation.seed != nil else { return false }
+        guard !invitation.groups.isEmpty else { return false }
         return index.read { state in
-            !invitation.groups.compactMap { state.groups[$0] }
-                .contains {
-                    Self.mayName($0, host: state.author(invitation.host)) && !Self.isSpoiled(invitation, in: $0)
-                }
+            let groups = invitation.groups.compactMap { state.groups[$0] }
+            // Somebody who was removed may know the link. Release 0.6.0 did not end such links.
+            let isSpoiled =
+                invitation.isShared && groups.contains { $0[.removed].since.values.contains { $0 > invitation.id } }
+            return isSpoiled
+                || invitation.seed != nil && !groups.contains { Self.mayName($0, host: state.author(invitation.host)) }
         }
     }
 
     static func admits(_ group: TopicState, by invitation: Invitation, in state: BlogIndex.State) -> Bool {
         admits(group, guestsOf: invitation.isByOperator ? nil : state.author(invitation.host))
-            && !isSpoiled(invitation, in: group)
-    }
-
-    /// Whether somebody who was removed may know the link. Release 0.6.0 did not replace such links.
-    private static func isSpoiled(_ invitation: Invitation, in group: TopicState) -> Bool {
-        invitation.isShared && group[.removed].since.values.contains { $0 > invitation.id }
     }
 }

@@ -138,11 +138,10 @@ extension PostService {
                 index.enqueue(scheduledPost: id, at: now + .seconds(isPaused ? 10 : 2))
                 return false
             }
-            guard let author = try await database.currentAccount(later.by) else {
+            guard let account = try await database.currentAccount(later.by) else {
                 _ = try await server.take(id, from: BlogSpaces.own)
                 return false
             }
-            let account = try await database.endingOverdueSuspension(of: author)
             let hasFailed = index.read { state in
                 later.draft.details.attachments.contains { state.media[$0.id]?.problem != nil }
             }

@@ -291,8 +291,9 @@ extension SessionService {
         return now.role >= user.role && (now.reader.hearsOfReports || !user.reader.hearsOfReports)
     }
 
-    /// The same, once the index has everything that the cluster, or only this server, has applied.
+    /// Whether the session works, once the index has everything that the cluster, or only this server, has applied.
     package func isSignedIn(_ user: SignedInUser, _ consistency: Consistency = .linearizable) async -> Bool {
-        await log.attempt(to: "check a session") { try await database.catchUp(consistency) } != nil && keepsRights(user)
+        await log.attempt(to: "check a session") { try await database.catchUp(consistency) } != nil
+            && index.user(by: user.session.digest) != nil
     }
 }

@@ -11,8 +11,10 @@ import TupleSpace
 struct AccessEnding: BlogService {
     let database: BlogDatabase
 
-    /// The credentials, and the steps for links, that one transaction has room for.
-    private static let room = 300
+    /// The steps for links that the deciding transaction has room for.
+    private static let roomForLinks = 300
+    /// The steps that stay free for notices and the outbox.
+    private static let reserve = 50
     /// For each attempt, the number of further tuples that it takes for each template. An intruder may be making them at this moment.
     private static let margins = [1, 4, 16, 16, 16, 16]
 
@@ -78,7 +80,7 @@ struct AccessEnding: BlogService {
         var plan = Plan()
         if let cause = narrowing.links {
             let links = try await GroupLinkReplacement(database: database).changes(after: cause)
-            plan.surplus = links.map(\.steps).joined(upTo: Self.room)
+            plan.surplus = links.map(\.steps).joined(upTo: Self.roomForLinks)
             plan.steps = plan.surplus.popLast() ?? []
             plan.basis = links.map(\.former)
             plan.outcome.replacesLinks = !links.isEmpty
@@ -95,7 +97,8 @@ struct AccessEnding: BlogService {
             plan.outcome.revocation.others = Set(held.filter(\.isInUse).compactMap(\.kind))
         }
         try await addChanges(by: kind, of: name, by: who, to: &plan)
-        addRemovals(of: held, sparing: own, margin: margin, to: &plan)
+        let used = decision.steps.count + plan.steps.count + held.count * (margin + 1) + Self.reserve
+        addRemovals(of: held, sparing: own, margin: margin, room: max(1, Limits.steps - used), to: &plan)
         let sessions = held.flatMap(\.sessions).map(\.digest)
         let kept = kind.keepsOwnSession ? own : nil
         plan.outcome.revocation.sessions = sessions.count { $0 != kept }
@@ -114,7 +117,7 @@ struct AccessEnding: BlogService {
 
     /// A transaction finds each tuple only once. So these steps pass over the session that the guard has found.
     private func addRemovals(
-        of held: [HeldCredentials.Group], sparing own: TokenDigest?, margin: Int, to plan: inout Plan
+        of held: [HeldCredentials.Group], sparing own: TokenDigest?, margin: Int, room: Int, to plan: inout Plan
     ) {
         let tuples = held.flatMap { group in group.tuples.map { (space: group.space, stored: $0) } }
             .filter { own == nil || SessionRecord($0.stored)?.digest != own }
@@ -122,7 +125,7 @@ struct AccessEnding: BlogService {
         func removal(_ one: (space: String, stored: StoredTuple)) -> [Transaction.Step] {
             [.takeIfAny(space: one.space, .init(exactly: one.stored.tuple.fields))]
         }
-        for batch in tuples.batches(ofSteps: Self.room, removal).dropLast() {
+        for batch in tuples.batches(ofSteps: room, removal).dropLast() {
             let sessions = batch.filter { $0.space == BlogSpaces.sessions }.compactMap { SessionRecord($0.stored) }
             let revocation = Self.revocation(ofKeysAmong: sessions)?.written
             plan.surplus.append(batch.flatMap(removal) + [revocation].compactMap { $0 })

@@ -43,7 +43,7 @@ extension BlogTransaction {
         if let kind = AccessEnd(from: old, to: new), !old.hasSameAccess(as: new) {
             end(kind, of: old.name, by: user ?? old.name)
             // People who delete their own account may sign up again.
-            if kind.putsOut, old.standing == .active, user != old.name { narrowing?.links = .exclusion(of: old) }
+            if kind.putsOut, old.standing == .active, user != old.name { narrowing?.links = .exclusion(of: new) }
             if new.hasAlsoLeft { narrowing?.needs = .leavingWhileSuspended }
         }
         return replace(Template(exactly: old.fields), in: BlogSpaces.accounts, with: new.fields)

@@ -88,9 +88,12 @@ struct MediaRoutes: APIArea {
     /// day. The policy prevents that the file runs any script.
     private static func headers(_ tag: String, _ picture: FoundPicture) -> HTTPFields {
         let time = picture.isOnProfile ? "max-age=86400" : "max-age=600, must-revalidate"
-        return [
+        var headers: HTTPFields = [
             .cacheControl: "\(picture.isForAll ? "public" : "private"), \(time)", .eTag: tag,
             .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
         ]
+        // The next person at this browser must not get it from the cache.
+        if !picture.isForAll { headers[.vary] = "Cookie" }
+        return headers
     }
 }

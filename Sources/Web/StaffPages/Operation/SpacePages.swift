@@ -26,7 +26,9 @@ struct SpacePages: PageArea {
             var tuples = tuples
             tuples.store = await tupleStore(of: user, for: context.parameter("space"))
             // These events come from the tuplespace, and may be ahead of the index.
-            return try await tuples.events(context, forPage: true) { await self.sessions.isSignedIn(user, .local) }
+            return try await tuples.events(context, forPage: true) {
+                await self.sessions.isSignedIn(user, .local) && self.sessions.keepsRights(user)
+            }
         }
     }
 

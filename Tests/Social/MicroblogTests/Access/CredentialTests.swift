@@ -23,7 +23,7 @@ struct CredentialTests {
             "provider",
         ],
         "counts or remembers, and lets nobody in": [
-            "code attempt", "used ticket", "mail marker", "mail quota", "mailed news",
+            "code attempt", "used ticket", "mail marker", "mail quota", "mailed news", "replaced link",
         ],
         "is a mail, whose links have their own records": ["mail", "news mail", "failed mail"],
         "names a link or an activity by its digest": ["link preview", "deferred", "federation marks", "fact"],

@@ -83,7 +83,9 @@ struct EventNewsTests {
             case "group": try await choir.groups.delete(choir.id, by: .operator("a test"))
             case "suspension": _ = try await blog.accounts.change("carol", byOperator: "a test", standing: .suspended)
             case "account": try await blog.accounts.deleteAccount(of: choir.carol, password: TestMicroblog.password)
-            default: try await blog.posts.delete(id, as: choir.alice)
+            default:
+                _ = try await blog.moderation.report("carol", [id], category: "spam", comment: "", as: choir.bob)
+                try await blog.posts.delete(id, as: choir.alice)
             }
             let job = HiddenEvents(posts: blog.posts)
             if job.search() { try await job.tell(blog.database.permit()) }

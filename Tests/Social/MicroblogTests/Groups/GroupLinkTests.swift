@@ -66,7 +66,7 @@ struct GroupLinkTests {
             try await putOut("carol", by: exit, choir)
             await #expect(
                 throws: BlogError(
-                    .notAllowed, "This link has been replaced. Ask @\(AccountName("alice")) for the new one.")
+                    .notAllowed, "This link no longer works. Ask @\(AccountName("alice")) for a new one.")
             ) {
                 try await accounts.check(invitation: old)
             }
@@ -78,7 +78,7 @@ struct GroupLinkTests {
     }
 
     @Test(
-        "An invitation for several people no longer leads into the group, and its host is told",
+        "An invitation for several people ends, and its host is told",
         arguments: Exit.allCases)
     func invitation(exit: Exit) async throws {
         try await TestChoir.use { (choir) async throws in
@@ -86,7 +86,7 @@ struct GroupLinkTests {
             let personal = try await choir.blog.accounts.invite(Invitation(groups: [choir.id]), by: choir.alice)
             try await putOut("carol", by: exit, choir)
             #expect(notices(of: "alice", choir).contains { $0.hasPrefix("An invitation of yours") })
-            #expect(try await !joins("eve", by: shared, choir))
+            await expectProblem(.notAllowed) { try await choir.blog.accounts.check(invitation: shared) }
             #expect(try await joins("fay", by: #require(personal.code), choir))
         }
     }
@@ -100,6 +100,19 @@ struct GroupLinkTests {
             try await putOut("carol", by: exit, choir)
             let found = try await links.links(of: choir.id, for: choir.bob)
             #expect(found.map(\.host) == ["bob"] && found.allSatisfy { $0.code != nil && $0.isForMembers })
+        }
+    }
+
+    @Test("A group whose only owner is suspended gets no link that nobody could see")
+    func onlyOwner() async throws {
+        try await TestChoir.use { (choir) async throws in
+            let accounts = choir.blog.accounts
+            try await accounts.groupLinks.create(for: choir.id, by: choir.bob)
+            let old = try #require(try await accounts.groupLinks.links(of: choir.id, for: choir.bob).first?.code)
+            try await putOut("bob", by: .suspension, choir)
+            let refusal = await #expect(throws: BlogError.self) { try await accounts.check(invitation: old) }
+            #expect(refusal?.phrase.description == "This link no longer works. Ask @alice for a new one.")
+            #expect(notices(of: "carol", choir).isEmpty)
         }
     }
 

@@ -70,10 +70,11 @@ struct KeptEventTests {
         }
     }
 
-    @Test("Moderators still remove the event of a former member")
+    @Test("Moderators still remove the reported event of a former member")
     func moderation() async throws {
         try await TestRehearsal.use { club in
             try await club.blog.groups.leave(club.group, as: club.carol)
+            _ = try await club.blog.moderation.report("carol", [club.id], category: "spam", comment: "", as: club.bob)
             let result = try await club.blog.moderation.deletePosts(of: "carol", by: club.test.signIn("alice"))
             #expect(result.count == 1 && !club.reads(club.id, "bob"))
         }

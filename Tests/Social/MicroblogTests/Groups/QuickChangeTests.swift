@@ -150,7 +150,9 @@ struct QuickChangeTests {
             #expect(try await texts().contains("Rehearsal"))
             switch way {
             case "owner": try await blog.posts.remove(club.id, as: club.bob)
-            case "moderator": try await blog.posts.delete(club.id, as: club.test.signIn("alice"))
+            case "moderator":
+                _ = try await blog.moderation.report("carol", [club.id], category: "spam", comment: "", as: club.bob)
+                try await blog.posts.delete(club.id, as: club.test.signIn("alice"))
             default: try await blog.accounts.deleteAccount(of: club.carol, password: TestMicroblog.password)
             }
             let left = try await texts()
