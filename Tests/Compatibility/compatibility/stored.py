@@ -23,6 +23,8 @@ COMPLETED = {"own", "reports", "settings"}
 MOMENT = {"last_status_at", "history", "expired"}
 # Timelines and lists are derived from the posts, and follow them within a moment; after a start, too. Seconds, for a busy machine.
 SETTLING = 60
+# The address of a picture that is not public.
+PICTURE_KEY = re.compile(r"(/media/\d+(?:/small)?\?key=)[\w.-]+")
 # Pages and default pictures have other addresses since dc5fc9c.
 MOVED = [
     (r"SERVER/@\w+/(\d+)", r"SERVER/posts/\1"),
@@ -36,6 +38,9 @@ MOVED = [
 def answer(cluster, question, keys, number=0):
     """Returns a server's answer to a question, without the members that change from minute to minute."""
     headers = dict(question.get("headers", {}))
+    if PICTURE_KEY.match(question["path"]):
+        # A signature that names no reader ends with the upgrade. These pictures are in posts for ada.
+        question = {**question, "path": question["path"].partition("?")[0], "as": "ada"}
     if "as" in question:
         headers["Authorization"] = "Bearer " + keys[question["as"]]
     server = cluster.names[number % len(cluster.names)]
@@ -64,17 +69,22 @@ def anywhere(value, cluster):
 
 def told(name, value):
     """An answer as it is compared with those about a set."""
-    value = with_whole_links(without_numbers(value))
+    value = with_plain_links(without_numbers(value))
     return formerly(value) if name.startswith("dc5fc9c") else value
 
 
-def with_whole_links(value):
-    """The same without the markup with which apps shorten a link's text. An entry in `differences.json` would excuse all of a long post."""
+def with_plain_links(value):
+    """The same without pictures' signatures, and without the markup with which apps shorten a link's text.
+
+    An entry in `differences.json` would excuse all of a long post.
+    """
     if isinstance(value, list):
-        return [with_whole_links(item) for item in value]
+        return [with_plain_links(item) for item in value]
     if isinstance(value, dict):
-        return {key: with_whole_links(item) for key, item in value.items()}
-    return re.sub(r'<span class="(?:invisible|ellipsis|)">([^<]*)</span>', r"\1", value) if isinstance(value, str) else value
+        return {key: with_plain_links(item) for key, item in value.items()}
+    if not isinstance(value, str):
+        return value
+    return re.sub(r'<span class="(?:invisible|ellipsis|)">([^<]*)</span>', r"\1", PICTURE_KEY.sub(r"\1", value))
 
 
 def without_numbers(value):
