@@ -56,25 +56,41 @@ extension ModerationService {
         of name: AccountName, by user: SignedInUser, within duration: Duration = .seconds(15)
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete posts")
-        return try await deleteAll(of: account.name, by: user, within: duration) { state in
+        return try await delete(
+            deletablePosts(of: account.name, by: user), of: account.name, by: user, within: duration)
+    }
+
+    /// The posts that `deletePosts` would delete now.
+    package func deletablePosts(of author: AccountName, by user: SignedInUser) async throws -> [TupleID] {
+        let all = index.read { state in
             var posts: [TupleID] = []
-            state.people.posts(by: account.name).forEach(newestFirst: true) { id in
+            state.people.posts(by: author).forEach(newestFirst: true) { id in
                 if state.facts.original(of: id) == id { posts.append(id) }
                 return true
             }
             return posts
         }
+        return try await deletable(among: all, of: author, by: user)
     }
 
-    /// The same for the posts with pictures. It also deletes all pictures that no post shows, except those of the profile and of scheduled posts.
+    private func deletable(among posts: [TupleID], of author: AccountName, by user: SignedInUser) async throws
+        -> [TupleID]
+    {
+        guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
+        let reported = try await database.reportedPosts(of: author)
+        return index.read(each: posts) { state, id in reported.contains(id) || state.mayModerate(id, user) ? id : nil }
+            .compactMap { $0 }
+    }
+
+    /// Like `deletePosts`, for the posts with pictures. It also deletes all pictures that no post shows, except those of the profile and of scheduled posts.
     /// - Returns: the same as `deletePosts`.
     package func deletePictures(
         of name: AccountName, by user: SignedInUser, within duration: Duration = .seconds(15)
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete pictures")
-        let result = try await deleteAll(of: account.name, by: user, within: duration) {
-            Array($0.pictureAccess.picturedPosts(by: account.name, limit: .max))
-        }
+        let pictured = index.read { Array($0.pictureAccess.picturedPosts(by: account.name)) }
+        let all = try await deletable(among: pictured, of: account.name, by: user)
+        let result = try await delete(all, of: account.name, by: user, within: duration)
         guard result.isAll else { return result }
         for picture in index.read({ $0.pictureAccess.loosePictures(of: account.name) })
         where try await pictures.claimRemoval(of: picture, by: account.name) {
@@ -84,15 +100,9 @@ extension ModerationService {
     }
 
     /// Tells the author first, so that a failure on the way cannot leave posts deleted without a notice.
-    /// - Parameter candidates: returns the author's posts.
-    private func deleteAll(
-        of author: AccountName, by user: SignedInUser, within duration: Duration,
-        _ candidates: (BlogIndex.State) -> [TupleID]
-    ) async throws -> (count: Int, isAll: Bool) {
-        let reported = try await database.reportedPosts(of: author)
-        let all = index.read(each: index.read(candidates)) { state, id in
-            reported.contains(id) || state.mayModerate(id, user) ? id : nil
-        }.compactMap { $0 }
+    private func delete(_ all: [TupleID], of author: AccountName, by user: SignedInUser, within duration: Duration)
+        async throws -> (count: Int, isAll: Bool)
+    {
         if !all.isEmpty { try await database.tellOfDeletingPosts(of: author, by: user) }
         let end = ContinuousClock.now + duration
         var count = 0

@@ -47,12 +47,12 @@ package struct PictureAccess {
         state.picturedPosts.hasPost(showing: image, by: owner) { state.author(ofPost: $0) == owner }
     }
 
-    /// Some of the user's posts that show pictures.
-    package func picturedPosts(by name: AccountName, limit: Int) -> Set<TupleID> {
+    /// The user's posts that show pictures.
+    package func picturedPosts(by name: AccountName) -> Set<TupleID> {
         var posts: Set<TupleID> = []
         state.picturedPosts.forEach(showing: TupleID.zero...TupleID.max, by: name) { post in
             if state.author(ofPost: post) == name { posts.insert(post) }
-            return posts.count < limit
+            return true
         }
         return posts
     }

@@ -109,13 +109,13 @@ struct PersonPages: PageArea {
     }
 
     private func addPostDeletion(to routes: inout Routes) {
-        viewers.onPage(&routes, "/admin/people/:name/delete-posts", needs: .moderator) { context, viewer, _ in
+        viewers.onPage(&routes, "/admin/people/:name/delete-posts", needs: .moderator) { context, viewer, user in
             let (say, account) = (viewer.say, try accounts.moderatedAccount(context))
             var page = await frames.form(
                 say("Delete all posts by \(account.name)?"), viewer,
                 action: "/admin/people/\(account.name)/delete-posts",
                 button: say("Delete all posts"))
-            let count = accounts.counts(of: account.name).posts
+            let count = try await moderation.deletablePosts(of: account.name, by: user).count
             page.paragraphs = [
                 say("\(count) posts and their pictures will be deleted from every server. This can’t be undone."),
                 Self.privatePostsStay(say),

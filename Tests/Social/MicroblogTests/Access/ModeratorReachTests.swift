@@ -30,6 +30,7 @@ struct ModeratorReachTests {
             _ = try await choir.blog.moderation.report(
                 "bob", [posts[1]], category: "spam", comment: "", as: choir.carol)
             try await choir.blog.relationships.relate("alice", .block, true, as: choir.bob)
+            #expect(try await choir.blog.moderation.deletablePosts(of: "bob", by: choir.alice) == [posts[1], posts[0]])
             let result = try await choir.blog.moderation.deletePosts(of: "bob", by: choir.alice)
             #expect(result.count == 2 && result.isAll)
             #expect(posts.map { choir.readers($0) } == ["", "", "bob carol", "bob carol"])
