@@ -3,7 +3,7 @@ import RecordCoding
 import TupleSpace
 
 /// A session of a browser, of an application that acts for a user, or of a program with a key. Its id is the tuple's.
-@usableFromInline package struct SessionRecord: Hashable, Sendable, Identifiable {
+@usableFromInline package struct SessionRecord: Equatable, Sendable, Identifiable {
     package enum Column: Int, CaseIterable { case digest, user, kind, application, scopes, origin }
     package static let layout = RecordLayout<Column>(
         nil, in: BlogSpaces.sessions,

@@ -31,14 +31,15 @@ extension Entities {
         let (texts, revision) = (sources.cache.wholeAccounts, sources.view.revision)
         let shared = texts.text(of: account, at: hashedOrigin, revision: revision) { whole(account).writtenMembers }
         guard hasSignedPictures(account) else { return shared }
-        return texts.text(of: account, at: hashedOrigin, for: session?.id ?? .max, revision: revision) {
+        return texts.text(of: account, at: hashedOrigin, for: signer?.session.id ?? .max, revision: revision) {
             JSON.object([.init(written: shared)]).adding(pictures(of: account)).writtenMembers
         }
     }
 
     /// Whether the addresses of the account's pictures differ for each session. The shared texts then leave them out.
     private func hasSignedPictures(_ account: Account) -> Bool {
-        (account.profile.avatar != nil || account.profile.header != nil) && sources.access.isClosed
+        let profile = account.profile
+        return (profile.avatar != nil || profile.header != nil) && sources.access.isClosed
     }
 
     private func pictures(of account: Account) -> JSON {
@@ -130,7 +131,7 @@ extension Entities {
     func avatar(of account: Account) -> String {
         origin
             + (account.remoteAvatar ?? account.shownProfile.avatar.map {
-                sources.pictures.address(ofProfilePicture: $0, of: account.name, for: session)
+                sources.pictures.address(ofProfilePicture: $0, of: account.name, for: signer?.session)
             }
                 ?? "/avatars/\(PercentCoding.encode(account.name.text)).png")
     }
@@ -138,7 +139,7 @@ extension Entities {
     private func header(of account: Account) -> String {
         origin
             + (account.remoteHeader ?? account.shownProfile.header.map {
-                sources.pictures.address(ofProfilePicture: $0, of: account.name, for: session)
+                sources.pictures.address(ofProfilePicture: $0, of: account.name, for: signer?.session)
             }
                 ?? "/headers/\(PercentCoding.encode(account.name.text)).png")
     }

@@ -15,7 +15,7 @@ extension Entities {
     func picture(_ shown: ShownPicture) -> JSON { picture(shown, isReady: true) }
 
     func picture(_ shown: ShownPicture, isReady: Bool) -> JSON {
-        let shown = sources.pictures.signed(shown, for: session)
+        let shown = shown.needsReader ? sources.pictures.signed(shown, for: signer?.session) : shown
         let image = shown.image
         let kind: MediaKind = shown.kind == .pdf ? .unknown : shown.kind
         let duration: JSON = shown.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]

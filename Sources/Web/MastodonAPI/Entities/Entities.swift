@@ -10,8 +10,8 @@ struct Entities: Sendable {
     let origin: String
     /// The user who reads the entities, or nil if nobody is signed in.
     var reader: Reader?
-    /// The session for which the addresses of private pictures are signed.
-    var session: SessionRecord?
+    /// The user for whose session the addresses of private pictures are signed.
+    var signer: SignedInUser?
     /// See `SignedInUser.knowsBlur`.
     var knowsBlur: Bool
     /// The `Accept-Language` header of the request.
@@ -19,10 +19,10 @@ struct Entities: Sendable {
     let hashedOrigin: HashedOrigin
 
     init(
-        sources: EntitySources, origin: String, reader: Reader? = nil, session: SessionRecord? = nil,
+        sources: EntitySources, origin: String, reader: Reader? = nil, signer: SignedInUser? = nil,
         knowsBlur: Bool = true, languages: String = ""
     ) {
-        self.session = session
+        self.signer = signer
         self.sources = sources
         self.origin = origin
         self.reader = reader

@@ -55,7 +55,7 @@ final class PushWriter: ServiceUser {
             notice, type: type, number: numbers.number(of: notice.notification.id), token: token ?? "",
             Entities(
                 sources: sources, origin: subscription.origin, reader: .member(name),
-                session: sessions.knownUser(by: subscription.session)?.session),
+                signer: sessions.knownUser(by: subscription.session)),
             in: Languages.best(for: language))
         let receiver = PushReceiver(
             endpoint: endpoint, key: subscription.key, secret: subscription.secret, isStandard: subscription.isStandard)

@@ -19,7 +19,7 @@ final class Call: Sendable {
         self.parameters = parameters
         self.user = user
         entities = Entities(
-            sources: sources, origin: context.origin.baseURL, reader: user?.reader, session: user?.session,
+            sources: sources, origin: context.origin.baseURL, reader: user?.reader, signer: user,
             knowsBlur: user?.knowsBlur ?? true,
             languages: context.request.headers[.acceptLanguage] ?? "")
     }

@@ -12,14 +12,19 @@ struct EventRenderer: Sendable {
         /// Whether the reader may quote the post.
         var mayQuote: Bool
         /// Nil if the event has no picture whose address names a session.
-        var session: SessionRecord?
+        var signer: SignedInUser?
 
         init(_ client: StreamClient, reader: Reader?, mayQuote: Bool = false, isSigned: Bool = true) {
             self.reader = reader
             origin = client.origin
             knowsBlur = client.knowsBlur
             self.mayQuote = mayQuote
-            session = isSigned ? client.session : nil
+            signer = isSigned ? client.user : nil
+        }
+
+        func hash(into hasher: inout Hasher) {
+            hasher.combine(reader)
+            hasher.combine(signer?.session.digest)
         }
     }
 
@@ -44,7 +49,7 @@ struct EventRenderer: Sendable {
 
     private func entities(_ view: View) -> Entities {
         Entities(
-            sources: sources, origin: view.origin, reader: view.reader, session: view.session, knowsBlur: view.knowsBlur
+            sources: sources, origin: view.origin, reader: view.reader, signer: view.signer, knowsBlur: view.knowsBlur
         )
     }
 }

@@ -9,11 +9,11 @@ struct StreamClient: Sendable {
     /// See `SignedInUser.knowsBlur`.
     var knowsBlur: Bool
     /// Nil for a visitor.
-    var session: SessionRecord?
+    var user: SignedInUser?
 
     init(of call: Call, label: [String]? = nil) {
         self.label = label
-        (origin, knowsBlur, session) = (call.entities.origin, call.entities.knowsBlur, call.entities.session)
+        (origin, knowsBlur, user) = (call.entities.origin, call.entities.knowsBlur, call.user)
     }
 
     func text(of event: inout StreamEvent) -> [UInt8] { label.map { event.message(on: $0) } ?? event.block }
