@@ -43,18 +43,26 @@ def record(release: str, kind: str, program: Program, folder: Path) -> None:
 def check(name: str, program: Program, folder: Path) -> Iterator[Difference]:
     """Yields the answers that differ from those of the set's own program, and the work that is done differently."""
     known = recorded.read(f"data/{name}.json.xz")
+    holds_news = name.endswith("club")
+    if holds_news:
+        # After the downtime, servers soon rewrite the news of an event's second change. So a copy answers at the time of the recording.
+        with restarted(name, known, program, folder / "at once", downtime=0) as (peer, _):
+            yield from stored.check_answers(name, peer.cluster)
     with restarted(name, known, program, folder) as (peer, mail):
-        yield from stored.check_answers(name, peer.cluster)
+        if not holds_news:
+            yield from stored.check_answers(name, peer.cluster)
         yield from differences(known["after the start"], resume(name, known, peer, mail), "after the start")
 
 
 @contextmanager
-def restarted(name: str, known: dict[str, Any], program: Program, folder: Path) -> Iterator[tuple[Peer, MailServer]]:
+def restarted(
+    name: str, known: dict[str, Any], program: Program, folder: Path, downtime: int = DOWNTIME
+) -> Iterator[tuple[Peer, MailServer]]:
     """Runs a program on a copy of a set, beside the mocks of the other hosts."""
     recorded.unpack(f"data/{name}.tar.xz", folder)
     program.has_video = name.endswith("community")
     clock = Clock(program)
-    clock.move(known["time"] + DOWNTIME - clock.now())
+    clock.move(known["time"] + downtime - clock.now())
     cluster = Cluster(folder, program)
     with Peer(cluster, clock) as peer, mail_server(cluster) as mail, cluster:
         stored.reopen(cluster, options(name, peer))
