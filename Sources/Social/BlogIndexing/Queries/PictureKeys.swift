@@ -10,7 +10,7 @@ import TupleSpace
 package struct PictureKeys {
     /// The readers of a signature that names no session. The raw values are signed.
     enum Bearer: String {
-        /// Also the readers of a link's preview.
+        /// The image's owner, or the readers of a link's preview.
         case owner = "picture"
         /// The readers of a post that shows the image.
         case readers = "posted"

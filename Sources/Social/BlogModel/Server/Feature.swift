@@ -6,7 +6,7 @@
 package enum Feature: Sendable, CaseIterable {
     /// Everything that the previous release has.
     case previousRelease
-    /// Beside older servers, a `TokenRevocation` removes no token by itself.
+    /// A `TokenRevocation` removes no token by itself while an older server is a member.
     case revocations
     /// Older servers cannot read an account that is suspended and has left.
     case leavingWhileSuspended
