@@ -180,7 +180,9 @@ struct RecordTests {
             var own = samples.all + RecordSamples(owner: "bob", other: "carol", post: 5, author: "carol", number: 1).all
             for shape in Records.all
             where !shape.removals(of: "bob").isEmpty && shape.tag != nil && !shape.fields.contains(.column("owner")) {
-                own += ["bob", "dora"].map { (fields(of: shape, naming: $0), shape.space) }
+                // A job may finish another person's temporary record at any time, so it cannot be expected to stay.
+                let names = if case .passing = shape.limits.count { ["bob"] } else { ["bob", "dora"] }
+                own += names.map { (fields(of: shape, naming: $0), shape.space) }
             }
             // The maintenance of federation takes these at any time.
             own.removeAll { PersonalRecord($0.0)?.kind == .acceptingFollowers }
