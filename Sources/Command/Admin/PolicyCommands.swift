@@ -16,7 +16,7 @@ struct PolicyCommand: ParsableCommand {
             caller's name), or {"exists":{"space":"rights","tuple":["post",{"field":1},{"caller":true}]}} (such a tuple \
             exists). The default rule is "everybody", and "nobody" for administer. Admins may administer every space.
             """,
-        subcommands: [PolicyShowCommand.self, PolicySetCommand.self, PolicyRemoveCommand.self, PolicyCloseCommand.self])
+        subcommands: [PolicyShowCommand.self, PolicySetCommand.self, PolicyRemoveCommand.self])
 }
 
 struct PolicyTarget: ParsableArguments {

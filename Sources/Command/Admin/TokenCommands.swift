@@ -24,7 +24,7 @@ struct TokenCreateCommand: AsyncParsableCommand {
 
               starling admin token create --user root --role admin     may do everything
 
-            After `starling admin policy close`, each token also gets the role `program`.
+            Each token also gets the role `program`, which members' keys lack. Queues and locks need it once there are accounts.
             """)
 
     @Option(help: ArgumentHelp("The token's user.", valueName: "name"))
@@ -41,13 +41,11 @@ struct TokenCreateCommand: AsyncParsableCommand {
     func run() async throws {
         let secret = Secret()
         let (token, digest) = (secret.text, secret.digest)
-        let given = TokenRecord(digest: digest, user: user, roles: role)
+        let given = TokenRecord(digest: digest, user: user, roles: role + [ProgramAccess.role])
         if let problem = given.problem() { throw CLIError(.wrongUsage, problem) }
         let record = try await connection.withClient(as: .admin) { client in
             let name = await PostStore(store: client).accountName(AccountName(user))?.text ?? user
-            // Without the right to read the policy, the refusal to create the token says more.
-            let needsRole = ProgramAccess.isClosed(by: try? await client.policy(of: nil).policy)
-            let record = TokenRecord(digest: digest, user: name, roles: role + (needsRole ? [ProgramAccess.role] : []))
+            let record = TokenRecord(digest: digest, user: name, roles: given.roles)
             _ = try await client.setToken(record)
             return record
         }

@@ -34,8 +34,8 @@ struct UserCreateCommand: AsyncParsableCommand {
               starling admin user create alice --role admin
               starling admin user create bob < password-file
 
-            The first account must be an admin's. Once it exists, only users with an account can post, and only under \
-            their own name.
+            The first account must be an admin's. It makes a site for its members, whose queues and locks need a program's \
+            token. `starling admin access open` opens the site to visitors.
             """)
 
     @Argument(help: "The user name: letters A to Z, digits and underscores.")

@@ -61,6 +61,7 @@ final class ServerBackups: SiteBackups {
     }
 
     func setAwaitsRestore(_ awaits: Bool) { server.setAwaitsRestore(awaits) }
+    func setRefusesStrangers(_ refuses: Bool) { server.setRefusesStrangers(refuses) }
     func warn(_ sentence: String) { log.warn(sentence) }
     func restart() { onRestart() }
 

@@ -15,7 +15,6 @@ extension ServePlan {
         var gateway = GatewayConfiguration(host: http.host, port: Int(http.port))
         gateway.setupSecret = settings[.setupSecret] ?? Secret(prefix: "").text
         gateway.microblog.directory = data
-        gateway.microblog.needsAdmin = try settings.flag(.needsAdmin)
         gateway.limitsRequests = try settings.flag(.requestLimits)
         gateway.certificate = try webCertificate(settings)
         gateway.publicAddress = try publicAddress(settings)
@@ -79,7 +78,7 @@ extension ServePlan {
                 .wrongUsage,
                 "\(name) redirects to the public address, which has to begin with https://: set public-address, too")
         }
-        return try ListenAddress(text, name, isOpen: settings.flag(.open))
+        return try ListenAddress(text, name, isOpen: settings.isOpen())
     }
 
     /// - Returns: nil if the server has no name, or cannot check it: an outgoing proxy hides the DNS, and loopback has no visitors.

@@ -58,7 +58,7 @@ struct ServePlan {
         } else if let status = joining?.status {
             configuration.memberFile = status.members.map(\.member)
         }
-        let isOpen = try settings.flag(.open)
+        let isOpen = try settings.isOpen()
         configuration.isEncrypted = try settings.flag(.curve)
         if transport == .http {
             configuration.transport = .http(
@@ -77,6 +77,7 @@ struct ServePlan {
         if let certificate = gateway.certificate { try Self.check(certificate, settings) }
         try Self.orderCertificate(for: &gateway, settings, data, plan.keys)
         httpRedirect = try Self.redirect(settings)
+        try decideAboutStrangers(settings)
         survey = try nameSurvey(settings)
         let checksName = survey != nil
         gateway.renewal?.checksName = checksName

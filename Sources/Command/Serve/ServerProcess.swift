@@ -377,7 +377,8 @@ struct ServerProcess {
         guard awaitsRestore else {
             let state =
                 plan.gateway.microblog.needsAdmin
-                ? "only the setup pages are served" : "everybody can post under any name"
+                ? "programs need a token of `starling admin token create --user NAME`, unless you start the servers with --anyone-can-write"
+                : "everybody \(plan.gateway.anyoneCanWrite ? "" : "on this machine ")can post under any name"
             return log.say(
                 "there are no accounts yet: \(state). Create the first one, an admin's, at \(site)/setup?secret=\(secret)"
             )

@@ -17,7 +17,8 @@ struct SettingsCheck {
 
     private static func check(_ setting: Setting, _ settings: Settings) throws(CLIError) {
         switch setting {
-        case .curve, .open, .needsAdmin, .forwarded, .leaseReads, .requestLimits: _ = try settings.flag(setting)
+        case .curve, .open, .anyoneCanWrite, .needsAdmin, .forwarded, .leaseReads, .requestLimits:
+            _ = try settings.flag(setting)
         case .memoryMebibytes, .diskMebibytes, .snapshotEntries, .trailingEntries, .trailingMebibytes:
             _ = try settings.count(setting)
         case .segmentMebibytes: _ = try settings.count(setting, atMost: 1_024)
@@ -59,7 +60,7 @@ struct SettingsCheck {
 
     private static func checkAddress(_ setting: Setting, _ settings: Settings) throws(CLIError) {
         // A wrong value of `open` or `curve` is a problem of its own.
-        let isOpen = (try? settings.flag(.open)) ?? true
+        let isOpen = (try? settings.isOpen()) ?? true
         let isEncrypted = (try? settings.flag(.curve)) ?? true
         _ = try ListenAddress(
             settings.required(setting), settings.origin(of: setting),

@@ -16,8 +16,7 @@ struct ListenAddress: CustomStringConvertible {
     /// - Parameters:
     ///   - name: see the property.
     ///   - isOpen: whether other machines may reach the address.
-    /// - Throws: if the address is reachable from other machines although `isOpen` is false. As long as there are no accounts, everybody who reaches
-    ///   the client port or the HTTP port can read and write everything.
+    /// - Throws: if the address is reachable from other machines although `isOpen` is false.
     init(_ text: String, _ name: String, isOpen: Bool = false) throws(CLIError) {
         self.name = name
         do throws(Endpoint.Invalid) {
@@ -29,9 +28,8 @@ struct ListenAddress: CustomStringConvertible {
             throw CLIError(
                 .wrongUsage,
                 """
-                \(name): \(text) can be reached from other machines. Until there are accounts, anyone who connects can read \
-                and write everything: add --open (in a settings file `open: yes`) if that is right in your network, or \
-                use 127.0.0.1:\(endpoint.port).
+                \(name): \(text) can be reached from other machines. If they should connect, add --open (in a settings file \
+                `open: yes`). Otherwise use 127.0.0.1:\(endpoint.port).
                 """)
         }
     }

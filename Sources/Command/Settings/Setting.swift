@@ -27,6 +27,7 @@ enum Setting: String, CaseIterable {
     case http
     case httpRedirect = "http-redirect"
     case open
+    case anyoneCanWrite = "anyone-can-write"
     case needsAdmin = "needs-admin"
     case transport
     case certificate
@@ -201,13 +202,20 @@ enum Setting: String, CaseIterable {
             Record(
                 "Whether clients and browsers on other machines may connect: yes or no.", "yes|no", standard: "no",
                 flag: .yes(
-                    "Let clients and browsers on other machines connect. Until the first account exists, anyone who "
-                        + "reaches the two ports can read and write everything."))
+                    "Let clients and browsers on other machines connect. Until the first account exists, they need an "
+                        + "operator's token."))
+        case .anyoneCanWrite:
+            Record(
+                "Whether anyone on any machine can read and write everything until the first account exists: yes or no.",
+                "yes|no", standard: "no",
+                flag: .yes(
+                    "Let anyone on any machine read and write everything until the first account exists: for a classroom."
+                ))
         case .needsAdmin:
             Record(
-                "Whether the server serves only the setup pages and operators until the first account exists: yes or no.",
+                "Whether even programs on this machine need an operator's token until the first account exists: yes or no.",
                 "yes|no", standard: "no",
-                flag: .yes("Serve only the setup pages and operators until the first account exists."))
+                flag: .yes("Until the first account exists, require an operator's token even on this machine."))
         case .peer: Record("Where to listen for the other servers.", "host:port")
         case .client: Record("Where to listen for native clients.", "host:port")
         case .http: Record("Where to listen for HTTP.", "host:port")

@@ -37,10 +37,6 @@ struct SetupFiles {
         self.plan = plan
         var former = former
         let paths = plan.paths
-        // A server that exists may be in use without accounts, for queues or locks.
-        if plan.publicAddress != nil, kept == nil, former[.peer] == nil {
-            former[.needsAdmin] = former[.needsAdmin] ?? "yes"
-        }
         if plan.start == .plan, former[.plan] == nil {
             former[.setupSecret] = former[.setupSecret] ?? secret
             let placement = ServerPlacement(

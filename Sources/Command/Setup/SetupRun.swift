@@ -254,10 +254,8 @@ struct SetupRun {
             Terminal.line("There are backups in \(backups.place.name). To restore the site:")
             Terminal.line("  \(plan.page)setup/restore?secret=\(secret)")
             Terminal.line("Or make the first account of a new site, which leaves those backups alone:")
-        } else if try Settings(flags: [.needsAdmin: settings[.needsAdmin] ?? "no"], config: nil).flag(.needsAdmin) {
-            Terminal.line("Make the first account. Until it exists, the site is closed:")
         } else {
-            Terminal.line("Make the first account now. Until it exists, everybody can read and write everything:")
+            Terminal.line("Make the first account. Until it exists, the site is closed:")
         }
         let link = secret.map { "\(plan.page)setup?secret=\($0)" }
         Terminal.line("  \(link ?? "sudo starling admin user create NAME --role admin")")

@@ -113,6 +113,7 @@ extension BlogIndex.State {
     package var mentions: Mentions { Mentions(state: self) }
     package var moves: MovedAccounts { MovedAccounts(state: self) }
     package var notificationFeed: NotificationFeed { NotificationFeed(state: self) }
+    package var outsiders: Outsiders { Outsiders(state: self) }
     package var ownRecords: OwnRecords { OwnRecords(state: self) }
     package var pictureAccess: PictureAccess { PictureAccess(state: self) }
     package var pictureKeys: PictureKeys { PictureKeys(state: self) }

@@ -45,6 +45,8 @@ package enum Records {
         NewsPause.layout.shape,
         TopicClosing.layout.shape,
         FollowersOnlyChange.layout.shape,
+        IntroducedMember.layout.shape,
+        ProgramSpacesMark.layout.shape,
         RestoreStage.layout.shape,
         SecondFactors.layout.shape,
         StaffFactorRule.layout.shape,

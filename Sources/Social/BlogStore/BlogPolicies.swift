@@ -46,7 +46,7 @@ package enum BlogPolicies {
     static let limitedUpToLevel12 = Policy(
         write: Rule([[server], [server, .absent(space: BlogSpaces.topics, [topic])]]), read: owners, take: serverOnly)
 
-    /// The policy of every other space: everybody who has an account may use it as a tuplespace.
+    /// The policy of every other space, before `ProgramAccess` closes it to members.
     package static let fallback = Policy(write: .signedIn, read: .signedIn, take: .signedIn)
 
     private static let closed = Policy(write: serverOnly, read: serverOnly, take: serverOnly)

@@ -97,7 +97,7 @@ package final class Microblog: Sendable {
         package var foundPosition: (@Sendable () -> Position)?
         /// The server's place for backups; nil for commands, and in most tests.
         package var backups: (any SiteBackups)?
-        /// Whether the server refuses everybody but operators until the first account exists.
+        /// Whether the server refuses everybody but operators and their tokens until the first account exists.
         package var needsAdmin = false
         /// Whether `starling demo` runs this server.
         package var isDemo = false

@@ -8,9 +8,11 @@ struct Entrance: Sendable {
     let microblog: Microblog
     let names: HostNames
     let routes: Routes
+    let setup: SetupGate
 
     /// - Throws: 503 if the route needs the view of the site, and the server does not serve after a short wait.
-    func check(_ request: HTTPRequest) async throws {
+    func check(_ context: RequestContext) async throws {
+        let request = context.request.head
         if case let view = microblog.view.state, view != .serving {
             let need = RouteNeed(request.method, String(request.path.prefix { $0 != "?" }))
             let isKnownName = (try? await names.check(request)) != nil
@@ -25,7 +27,7 @@ struct Entrance: Sendable {
             }
         }
         try await names.check(request)
-        try await SetupGate.check(request, microblog)
+        try await setup.check(context)
         if let redirection = await names.redirection(of: request, routes) { throw ResponseInstead(redirection) }
     }
 }

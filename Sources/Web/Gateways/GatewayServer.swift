@@ -41,6 +41,11 @@ package struct GatewayConfiguration: Sendable {
     /// Whether `starling demo` runs this server. Then visitors act as a guest until there are accounts, and hints name the demo's commands.
     package var isDemo = false
     package var microblog = Microblog.Settings(featureLevel: { nil })
+    /// Whether everybody may read and write until the first account exists. Otherwise only requests from this machine may, and none if
+    /// `microblog.needsAdmin` is set.
+    package var anyoneCanWrite = false
+    /// See `OriginResolver.isBehindProxy`.
+    package var isBehindProxy = false
     /// Whether clients are limited in how often they may send requests. Off only for measuring.
     package var limitsRequests = true
     /// The address at which people reach the pages, whichever server answers. If nil, links use the name by which the client calls this server.
@@ -135,26 +140,31 @@ package struct GatewayServer: Sendable {
         let knownAddresses = { @Sendable [microblog] in
             microblog.site.knownAddresses.compactMap { PublicAddress($0) }
         }
-        let originResolver = OriginResolver(
+        var originResolver = OriginResolver(
             publicAddress: configuration.publicAddress, proxies: configuration.trustedProxies,
             hasCertificate: certificate != nil, knownAddresses: knownAddresses,
             accountDomain: { [microblog] in microblog.federation.setting?.accountDomain })
+        originResolver.isBehindProxy = configuration.isBehindProxy
         let accounts = AccountPresence(microblog)
         let sessions = WebSessions(
             microblog: microblog, cluster: cluster, push: PushSubscriber(microblog: microblog),
             isDemo: configuration.isDemo)
+        let insiders = Insiders(microblog: microblog, sessions: sessions, anyoneCanWrite: configuration.anyoneCanWrite)
         let passwords = PasswordGuard(microblog: microblog, limits: limits)
         var tuples = TupleRoutes(
             store: store, cluster: cluster, openRequests: openRequests, positions: positions,
             heartbeat: configuration.heartbeat)
+        tuples.seesCluster = insiders.include
         tuples.sealed = (BlogSpaces.credentials, { [microblog] in try await microblog.accounts.hasAccounts() })
         let parts = PageParts(
             microblog: microblog, cluster: cluster, positions: positions, limits: limits, webSessions: sessions,
-            passwords: passwords, tuples: tuples, setupSecret: configuration.setupSecret ?? Secret().text,
+            passwords: passwords, insiders: insiders, tuples: tuples,
+            setupSecret: configuration.setupSecret ?? Secret().text,
             caches: caches)
         heartbeats = parts.heartbeats
         operations = OperationsRoutes(
-            cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
+            cluster: cluster, microblog: microblog, insiders: insiders, metrics: metrics, openRequests: openRequests,
+            push: push,
             certificate: certificate)
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let apiParts = APIParts(
@@ -205,7 +215,10 @@ package struct GatewayServer: Sendable {
                 microblog: microblog, sessions: sessions, limits: limits, accounts: accounts
             ).admit, limits: limits,
             readThreads: readThreads, memory: RequestMemory(limit: configuration.memory.requestBytes),
-            entrance: Entrance(microblog: microblog, names: names, routes: routes).check,
+            entrance: Entrance(
+                microblog: microblog, names: names, routes: routes,
+                setup: SetupGate(microblog: microblog, anyoneCanWrite: configuration.anyoneCanWrite)
+            ).check,
             errorPage: { await parts.errorPages.errorPage($0, $1) })
         let connections = OpenConnections(
             limit: configuration.connections, proxies: configuration.trustedProxies,

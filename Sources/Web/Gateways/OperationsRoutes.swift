@@ -3,13 +3,15 @@ import HTTPServer
 import HTTPMessages
 import MastodonAPI
 import Microblog
+import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 
-/// Health and metrics, for orchestrators and Prometheus.
+/// Health and metrics, for orchestrators and Prometheus. Everybody gets the status of a health check, and only `Insiders` get its reasons.
 struct OperationsRoutes: Sendable {
     let cluster: any ClusterView
     let microblog: Microblog
+    let insiders: Insiders
     let metrics: HTTPMetrics
     let openRequests: OpenRequests
     let push: PushDelivery
@@ -21,7 +23,7 @@ struct OperationsRoutes: Sendable {
         let recent = RecentLiveness()
         routes.on(.get, "/livez", by: .shared) { context in
             let isVerbose = try Self.isVerbose(context)
-            return Self.response([await recent.check(cluster.liveness)], isVerbose: isVerbose)
+            return await response([await recent.check(cluster.liveness)], isVerbose: isVerbose, context)
         }
         routes.on(.get, "/readyz", by: .shared) { try await report(.ready, $0) }
         routes.on(.get, "/writez", by: .shared) { try await report(.writes, $0) }
@@ -29,22 +31,23 @@ struct OperationsRoutes: Sendable {
             _ = try Self.isVerbose(context)
             let verdict = await cluster.stopVerdict()
             let check = HealthCheck(name: "may-stop", isOK: verdict.mayStop, detail: verdict.text)
-            return Self.response([check], isVerbose: true)
+            return await response([check], isVerbose: true, context)
         }
-        routes.on(.get, "/health", by: .shared) { _ in
-            let status = await cluster.snapshot()
+        routes.on(.get, "/health", by: .shared) { context in
+            let (status, isInsider) = (await cluster.snapshot(), await isInsider(context))
             let failed = (await checks(for: .writes) + [stopping, Self.publicPort(status)]).first { !$0.isOK }
             var members: [JSON.Member] = [
                 .init("health", .string(failed == nil ? "true" : "false")),
-                .init("reason", .string(failed.map { "\($0.name): \($0.detail)" } ?? "")),
+                .init("reason", .string(failed.flatMap { isInsider ? "\($0.name): \($0.detail)" : nil } ?? "")),
             ]
             let conditions = status.conditions
-            if !conditions.isEmpty {
+            if isInsider, !conditions.isEmpty {
                 members.append(.init("conditions", .array(conditions.map { .string($0.rawValue) })))
             }
             return .json(JSON.object(members), status: failed == nil ? .ok : .serviceUnavailable)
         }
-        routes.on(.get, "/metrics") { _ in
+        routes.on(.get, "/metrics") { context in
+            try await insiders.require(context)
             let counts = openRequests.counts
             let families =
                 await cluster.metrics() + metrics.families(openStreams: counts.streams, waitingRequests: counts.waits)
@@ -128,7 +131,8 @@ struct OperationsRoutes: Sendable {
     private func report(_ question: HealthCheck.Question, _ context: RequestContext) async throws -> Response {
         let isVerbose = try Self.isVerbose(context)
         let checks = await checks(for: question) + [stopping]
-        return Self.response(checks, notes: isVerbose ? await notes(beside: question) : [], isVerbose: isVerbose)
+        return await response(
+            checks, notes: isVerbose ? await notes(beside: question) : [], isVerbose: isVerbose, context)
     }
 
     /// Problems that are no reason to send requests to another server.
@@ -161,7 +165,19 @@ struct OperationsRoutes: Sendable {
             case .stopped: "this server is stopping"
             }
         return await cluster.readiness() + [HealthCheck(.indexBuilt, problem: problem)] + searchChecks()
+            + choiceChecks()
     }
+
+    /// Stops a rolling upgrade at its first server, while the others still serve the programs that this one refuses.
+    private func choiceChecks() async -> [HealthCheck] {
+        guard (try? await microblog.accounts.awaitsChoiceAboutStrangers()) == true else { return [] }
+        let detail =
+            "this release obeys no stranger. Create the first admin, or give programs tokens with `starling admin token create --user NAME`. Or start each server with --anyone-can-write"
+        return [HealthCheck(name: "strangers", isOK: false, detail: detail)]
+    }
+
+    /// A health check must answer even if this server cannot check a token.
+    private func isInsider(_ context: RequestContext) async -> Bool { (try? await insiders.include(context)) ?? false }
 
     /// Only an upgrade counts. After a restore, all servers build the file at once, and must serve meanwhile.
     private func searchChecks() async -> [HealthCheck] {
@@ -184,15 +200,18 @@ struct OperationsRoutes: Sendable {
     /// Responds with `ok`, or with the checks that failed. With `verbose`, each check has a line: `[+]name ok` or
     /// `[-]name failed: why`.
     /// - Parameter notes: more lines for `verbose`, about problems that do not count.
-    private static func response(_ checks: [HealthCheck], notes: [String] = [], isVerbose: Bool) -> Response {
+    private func response(
+        _ checks: [HealthCheck], notes: [String] = [], isVerbose: Bool, _ context: RequestContext
+    ) async -> Response {
         let isOK = checks.allSatisfy(\.isOK)
         let shown = checks.filter { isVerbose || !$0.isOK }
+        let explains = shown.isEmpty ? false : await isInsider(context)
         let lines = shown.map { check in
             let detail = check.detail.isEmpty ? "" : ": \(check.detail)"
             return check.isOK ? "[+]\(check.name) ok\(detail)\n" : "[-]\(check.name) failed\(detail)\n"
         }
         return .text(
-            (lines + (isVerbose ? notes.map { $0 + "\n" } : [])).joined() + (isOK ? "ok\n" : "not ok\n"),
+            (explains ? lines + notes.map { $0 + "\n" } : []).joined() + (isOK ? "ok\n" : "not ok\n"),
             status: isOK ? .ok : .serviceUnavailable)
     }
 }

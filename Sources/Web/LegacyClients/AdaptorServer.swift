@@ -52,7 +52,8 @@ package struct AdaptorServer: Sendable {
         let names = HostNames(host: configuration.host)
         let responder = GatewayResponder(
             routes: routes, logger: logger,
-            entrance: { request in
+            entrance: { context in
+                let request = context.request.head
                 // An adaptor acts for its user, whoever calls it. So it must refuse calls from web pages.
                 guard request.headerFields[.origin] == nil else {
                     throw APIError(.forbidden, "foreign-origin", "an adaptor accepts no requests from web pages")

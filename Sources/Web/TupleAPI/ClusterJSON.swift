@@ -37,6 +37,11 @@ enum ClusterJSON {
         ]
     }
 
+    /// The part that outsiders get. Clients recognize a cluster by it. It has no list of problems, because an empty one would mean that all is well.
+    static func greeting(_ status: ClusterStatus) -> JSON {
+        ["cluster_id": .text(status.id.description), "server": .text(status.server), "members": []]
+    }
+
     /// A server's identity, addresses and key. Nothing else is known of servers that ask to join.
     private static func record(_ member: MemberStatus) -> JSON {
         [
@@ -60,7 +65,7 @@ enum ClusterJSON {
         ]
     }
 
-    /// Everybody can read this, so it has no `detail`.
+    /// Every member can read this, so it has no `detail`.
     private static func json(_ problem: SiteProblem) -> JSON {
         [
             "kind": .string(problem.kind.rawValue), "servers": .array(problem.servers.map { .string($0) }),

@@ -25,6 +25,8 @@ package struct TupleRoutes: Sendable {
         longestHold: .milliseconds(100))
     /// A space whose tuples no caller may use while the condition holds.
     package var sealed: (space: String, applies: @Sendable () async throws -> Bool)?
+    /// Whether a request may see the cluster's servers and problems.
+    package var seesCluster: @Sendable (RequestContext) async throws -> Bool = { _ in false }
 
     package init(
         store: any SharedTupleStore, cluster: any ClusterView, openRequests: OpenRequests, positions: LatestPosition,
@@ -46,7 +48,8 @@ package struct TupleRoutes: Sendable {
         addQueues(to: &routes)
         routes.on(.get, "/v1/cluster") { context in
             _ = try context.query()
-            return .json(ClusterJSON.json(await cluster.snapshot()))
+            let status = await cluster.snapshot()
+            return .json(try await seesCluster(context) ? ClusterJSON.json(status) : ClusterJSON.greeting(status))
         }
         routes.on(.get, "/openapi.json", .information) { context in
             _ = try context.query()

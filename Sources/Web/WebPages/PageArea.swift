@@ -26,7 +26,6 @@ extension PagePart {
     package var webSessions: WebSessions { parts.webSessions }
 
     package var access: AccessService { parts.microblog.access }
-    package var programAccess: ProgramAccess { parts.microblog.programAccess }
     package var accounts: AccountService { parts.microblog.accounts }
     package var announcements: AnnouncementService { parts.microblog.announcements }
     package var auditLog: AuditLog { parts.microblog.auditLog }

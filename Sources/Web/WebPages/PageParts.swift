@@ -13,6 +13,7 @@ package final class PageParts: Sendable {
     let limits: RequestLimits
     let webSessions: WebSessions
     let passwords: PasswordGuard
+    let insiders: Insiders
     let tuples: TupleRoutes
     /// This server's secret for making the first account.
     let setupSecret: String
@@ -28,7 +29,8 @@ package final class PageParts: Sendable {
 
     package init(
         microblog: Microblog, cluster: any ClusterView, positions: LatestPosition, limits: RequestLimits,
-        webSessions: WebSessions, passwords: PasswordGuard, tuples: TupleRoutes, setupSecret: String, caches: CacheSizes
+        webSessions: WebSessions, passwords: PasswordGuard, insiders: Insiders, tuples: TupleRoutes,
+        setupSecret: String, caches: CacheSizes
     ) {
         self.microblog = microblog
         self.cluster = cluster
@@ -36,6 +38,7 @@ package final class PageParts: Sendable {
         self.limits = limits
         self.webSessions = webSessions
         self.passwords = passwords
+        self.insiders = insiders
         self.tuples = tuples
         self.setupSecret = setupSecret
         streams = PageStreams(blog: ReadOnlyBlog(microblog))

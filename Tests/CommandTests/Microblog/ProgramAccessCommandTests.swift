@@ -6,7 +6,7 @@ import Testing
 
 @Suite("The spaces of programs on the command line")
 struct ProgramAccessCommandTests {
-    @Test("one command keeps members out, and old and new tokens of programs go on")
+    @Test("a first admin who is made by a command keeps members out, and old and new tokens of programs go on")
     func closing() async throws {
         try await withCluster(servers: 1) { cluster in
             let password = "a horse on the battery"
@@ -33,20 +33,10 @@ struct ProgramAccessCommandTests {
                     try await cluster.run(["tuple", "take", "locks", "[1]"], environment: environment).code,
                 ]
             }
-            let early = try await cluster.run(["admin", "policy", "close"])
-            #expect(early.code != 0 && early.errors.contains("there are no accounts yet"), "\(early)")
-
+            let program = try await token("shop-worker")
             let (admin, member) = (try await key("ada", "--role", "admin"), try await key("bob"))
-            let (program, ofMember) = (try await token("shop-worker"), try await token("bob"))
-            #expect(try await codes(member) == [0, 0, 0])
-            #expect(try await !cluster.run(["admin", "token", "list"]).output.contains("program"))
-
-            let policy = #"{"write":"signed-in","read":"signed-in","take":"signed-in","administer":"signed-in"}"#
-            #expect(try await cluster.run(["admin", "policy", "set", "--default", policy]).code == 0)
-            for _ in 0..<2 {
-                let closed = try await cluster.run(["admin", "policy", "close"])
-                #expect(closed.output.hasSuffix("programs with a token: bob, shop-worker\n"), "\(closed)")
-            }
+            let ofMember = try await token("bob")
+            #expect(try await cluster.run(["admin", "access"]).output.contains("members"))
             // Only a flag has precedence over the tests' operator file.
             let file = "\(cluster.directory.path)/member.token"
             try member.write(toFile: file, atomically: false, encoding: .utf8)
@@ -58,9 +48,9 @@ struct ProgramAccessCommandTests {
                 #expect(try await codes(allowed) == [0, 0, 0])
             }
             #expect(try await cluster.run(["queue", "show", "mails"]).output.contains("receipt"))
-            let posted = try await cluster.run(
-                ["post", "hello"], environment: ["STARLING_TOKEN": member, "STARLING_USER": "bob"])
-            #expect(posted.code == 0, "\(posted)")
+            let policy = #"{"write":"signed-in","read":"signed-in","take":"signed-in"}"#
+            #expect(try await cluster.run(["admin", "policy", "set", "--default", policy]).code == 0)
+            #expect(try await codes(member) == [0, 0, 0])
         }
     }
 }

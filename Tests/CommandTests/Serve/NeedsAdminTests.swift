@@ -1,7 +1,7 @@
 import Testing
 import Waiting
 
-/// Real servers with the setting that `setup` writes for a site with a public name.
+/// Real servers that people reach through a proxy.
 @Suite(.timeLimit(.minutes(5))) struct NeedsAdminTests {
     private func send(_ request: String, _ body: String, _ cluster: TestCluster) throws -> String {
         let port = try cluster.httpPort("a")
@@ -24,7 +24,7 @@ import Waiting
         let write = ("POST /v1/spaces/notes/tuples", #"{"tuple":["http"]}"#)
         for start in 1...2 {
             if start > 1 { _ = try await cluster.stop("a") }
-            try cluster.start("a", ["--needs-admin"])
+            try cluster.start("a", ["--trusted-proxies", "10.0.0.9"])
             #expect(try await writeAsStranger(cluster, seconds: 2).code != 0)
             try await cluster.waitUntilReady("a")
             let refused = try await writeAsStranger(cluster, seconds: 2)
@@ -36,6 +36,10 @@ import Waiting
             #expect(try send("GET /setup", "", cluster).hasPrefix("HTTP/1.1 200"))
         }
         #expect(try await !cluster.run(["tuple", "spaces"]).output.contains("notes"))
+        let token = try await cluster.run(["admin", "token", "create", "--user", "worker"]).output.dropLast()
+        let asProgram = ["STARLING_OPERATOR_FILE": "", "STARLING_TOKEN": String(token)]
+        #expect(try await cluster.run(["tuple", "write", "jobs", "[1]"], environment: asProgram).code == 0)
+        #expect(try await writeAsStranger(cluster, seconds: 1).errors.contains("--anyone-can-write"))
         let made = try await cluster.run(
             ["admin", "user", "create", "ann", "--role", "admin"], input: AppUser.password)
         try #require(made.code == 0, "\(made.errors)")
@@ -43,7 +47,7 @@ import Waiting
         for start in 1...2 {
             if start > 1 {
                 _ = try await cluster.stop("a")
-                try cluster.start("a", ["--needs-admin"])
+                try cluster.start("a", ["--trusted-proxies", "10.0.0.9"])
                 try await cluster.waitUntilReady("a")
             }
             #expect(try !send(write.0, write.1, cluster).contains("has no admin yet"))

@@ -1,4 +1,6 @@
 import Cluster
+import Gateways
+import Microblog
 import Testing
 
 @testable import starling
@@ -19,6 +21,24 @@ import Testing
 
     private func plan(_ more: [Setting: String]) async throws -> ServePlan {
         try await ServePlan(try settings(more.merging([.plan: "\(directory.path)/plan/a.plan.json"]) { $1 }))
+    }
+
+    @Test("A server that others can reach waits for its admin, unless anyone can write")
+    func strangers() async throws {
+        let local: [Setting: String] = [.http: "127.0.0.1:7480", .client: "127.0.0.1:7460"]
+        let ways: [[Setting: String]] = [
+            [.http: "*:7480"], [.client: "*:7460"], [.publicAddress: "https://club.example"],
+            [.trustedProxies: "127.0.0.1"],
+        ]
+        #expect(try await !plan(local).gateway.microblog.needsAdmin)
+        for way in ways {
+            let settings = local.merging(way) { $1 }
+            #expect(try await plan(settings).gateway.microblog.needsAdmin, "\(way)")
+            let classroom = try await plan(settings.merging([.open: "no", .anyoneCanWrite: "yes"]) { $1 }).gateway
+            #expect(classroom.anyoneCanWrite && !classroom.microblog.needsAdmin, "\(way)")
+        }
+        let error = await #expect(throws: CLIError.self) { try await plan([.curve: "no"]) }
+        #expect(error?.text.contains("--anyone-can-write") == true)
     }
 
     @Test("Links in the log lead to an address that browsers can open")

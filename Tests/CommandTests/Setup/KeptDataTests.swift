@@ -129,20 +129,6 @@ import WriteAheadLog
         }
     }
 
-    @Test("A new server with a public name needs an admin, and one that exists goes on as it is")
-    func needsAdmin() throws {
-        func setUp(_ flags: [String]) throws -> String? {
-            let text = try #require(try files(try draft(flags)).files.last).text
-            return try ConfigFile(path: directory.write(text, to: "etc/a.yaml")).values[.needsAdmin]
-        }
-        let named = ["--public-address", "https://starling.example", "--proxy", "10.0.0.9"]
-        #expect(try setUp([]) == nil)
-        #expect(try setUp(named) == nil)
-        _ = try directory.write("backups: /mnt/safe\n", to: "etc/a.yaml")
-        #expect(try setUp(named) == "yes")
-        #expect(try setUp([]) == "yes")
-    }
-
     @Test("With several servers, a reset needs a name, and keeps the files that the others use")
     func severalServers() throws {
         for file in ["a.yaml", "b.yaml", "client.json"] { _ = try directory.write("", to: "etc/\(file)") }

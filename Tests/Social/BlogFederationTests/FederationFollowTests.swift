@@ -36,7 +36,9 @@ struct FederationFollowTests {
             let bob = try await site.test.signIn("bob")
             for _ in 1...2 { #expect(await site.receive(.accept("bob")) == .done) }
             #expect(relationships.relationship(of: "bob", to: bea).isFollowing)
-            #expect(site.federation.person(bea) != nil && site.blog.accounts.counts(of: bea).followers == 1)
+            #expect(
+                site.federation.person(bea) != nil
+                    && site.blog.accounts.counts(of: bea, isForOutsider: false).followers == 1)
 
             try await relationships.relate(bea, .follow, false, as: bob)
             let undo = try #require(try await site.takeEntries().first)
@@ -58,7 +60,9 @@ struct FederationFollowTests {
             try await approve(true, site)
             #expect(try await site.takeEntries().map(\.action) == [.profile])
             for number in 1...2 { await site.receive(.follow("bob"), id: "https://b.example/f/\(number)") }
-            #expect(try await site.takeEntries().isEmpty && site.blog.accounts.counts(of: "bob").followers == 0)
+            #expect(
+                try await site.takeEntries().isEmpty
+                    && site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0)
             _ = try await site.post("hello")
             let post = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: post).isEmpty)
@@ -96,7 +100,7 @@ struct FederationFollowTests {
                 return accepted.count >= 3 && site.blog.index.read(\.requests.acceptingRecords).isEmpty
             }
             #expect(accepted.compactMap(\.uri).sorted() == ["9", "bea", "ben"].map { "https://b.example/f/\($0)" })
-            #expect(site.blog.accounts.counts(of: "bob").followers == 4)
+            #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 4)
         }
     }
 
@@ -108,11 +112,11 @@ struct FederationFollowTests {
             await site.receive(.undo(.follow("bob"), id: id))
             _ = try await site.takeEntries()
             #expect(await site.receive(.follow("bob"), id: id, digest: digest) == .done)
-            #expect(site.blog.accounts.counts(of: "bob").followers == 0)
+            #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0)
             #expect(try await site.takeEntries().map(\.action) == [.reject])
             // A new activity is no copy.
             await site.receive(.follow("bob"), id: "https://b.example/f/2")
-            #expect(site.blog.accounts.counts(of: "bob").followers == 1)
+            #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1)
         }
     }
 
@@ -122,7 +126,7 @@ struct FederationFollowTests {
             var ben = Site.person("ben")
             try await site.federation.remember(ben)
             await site.receive(.follow("bob"))
-            #expect(site.blog.accounts.counts(of: "bob").followers == 1)
+            #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1)
             ben.name = "bea@b.example"
             try await site.federation.remember(ben)
             try await site.federationMaintenance.runMaintenance()
@@ -130,7 +134,9 @@ struct FederationFollowTests {
             #expect(
                 owner.remoteID == ben.id
                     && !site.blog.relationships.relationship(of: "bob", to: owner.name).isFollowedBy)
-            #expect(site.blog.accounts.counts(of: "bob").followers == 1, "the former owner still follows")
+            #expect(
+                site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1,
+                "the former owner still follows")
         }
     }
 

@@ -37,17 +37,17 @@ struct FederationMovingTests {
             // Without the alias, anybody could take over the followers.
             await site.receive(.move(to: .local("bob")), by: old)
             try await site.federationMaintenance.runMaintenance()
-            #expect(blog.accounts.counts(of: "bob").followers == 0)
+            #expect(blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0)
 
             try await site.federation.addAlias("@bob@old.example", as: site.bob)
             #expect(site.federation.aliases(of: "bob") == [old.id])
             #expect(site.federation.moving(of: "bob").aliases == [.init(name: name, arrived: 0)])
-            try await eventuallyMoved(site) { blog.accounts.counts(of: "bob").followers == 2 }
+            try await eventuallyMoved(site) { blog.accounts.counts(of: "bob", isForOutsider: false).followers == 2 }
             let entries = try await site.takeEntries().filter { $0.action == .undoFollow }
             #expect(entries.count == 2 && entries.allSatisfy { $0.to == [old.name] })
             #expect(try blog.relationships.accounts(onList: list.id, of: "alice", nil).accounts.map(\.name) == ["bob"])
             #expect(blog.relationships.relationship(of: "mallory", to: "bob").isMuting)
-            #expect(blog.accounts.counts(of: name).followers == 0)
+            #expect(blog.accounts.counts(of: name, isForOutsider: false).followers == 0)
             await expectProblem(.notAllowed) { try await blog.relationships.relate(name, .follow, true, as: carol) }
 
             await site.receive(.follow("bob"), by: Site.person("fan"))

@@ -27,7 +27,9 @@ struct FederationReceivingTests {
             #expect(bea.remoteAvatar?.hasPrefix("/proxy/") == true && bea.remotePage == "https://b.example/@bea")
             #expect(site.blog.accounts.account(bea.id) == bea)
             #expect(site.blog.accounts.account(named: "Bea@B.example") == bea)
-            #expect(site.blog.accounts.counts(of: "bob").followers == 1 && site.isLinked("bea@b.example"))
+            #expect(
+                site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1
+                    && site.isLinked("bea@b.example"))
             #expect(site.federation.isLinked(host: "b.example") && !site.federation.isLinked(host: "c.example"))
         }
     }
@@ -41,9 +43,9 @@ struct FederationReceivingTests {
                 for _ in 1...2 { #expect(await site.receive(.follow("bob"), id: id, digest: digest) == .done) }
                 let entries = try await site.takeEntries()
                 #expect(entries.map(\.action) == [.accept])
-                #expect(site.blog.accounts.counts(of: "bob").followers == 1)
+                #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1)
                 await site.receive(.undo(.follow("bob"), id: id))
-                #expect(site.blog.accounts.counts(of: "bob").followers == 0)
+                #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0)
                 // Until then, it could be a late copy.
                 await site.test.store.pass(milliseconds: 60_000)
             }
@@ -188,7 +190,7 @@ struct FederationReceivingTests {
 
             await site.receive(.follow("bob"), id: "https://b.example/f/2")
             await site.receive(.block("bob"))
-            #expect(site.blog.accounts.counts(of: "bob").followers == 0)
+            #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0)
             #expect(site.federation.isBlocked("bob", "bea@b.example"))
         }
     }

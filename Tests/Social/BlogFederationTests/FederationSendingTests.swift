@@ -178,7 +178,9 @@ struct FederationSendingTests {
             #expect(federation.isBlocked(host: "bea@x.b.example") && !federation.isBlocked(host: "xb.example"))
             try await site.prune(afterDays: 31)
             #expect(federation.person("bea@x.b.example") == nil && federation.post(uri: "\(bea.id)/p") == nil)
-            #expect(federation.person("ben@xb.example") != nil && site.blog.accounts.counts(of: "bob").followers == 1)
+            #expect(
+                federation.person("ben@xb.example") != nil
+                    && site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1)
             // Moderators suspend single people.
             try await site.federationAdmin.suspend("ben@xb.example", true, reason: "spam", by: site.alice)
             #expect(

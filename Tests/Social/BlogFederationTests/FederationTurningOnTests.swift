@@ -97,7 +97,7 @@ struct FederationTurningOnTests {
             #expect(entries.map(\.action) == [.reject] && entries.first?.to == ["bea@b.example"])
             #expect(entries.first?.uri == "https://b.example/f/1" && entries.first?.person == "bob")
             #expect(site.outbox.hosts(for: entries[0]) == ["b.example"])
-            #expect(site.blog.accounts.counts(of: "bob").followers == 0)
+            #expect(site.blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0)
         }
     }
 }

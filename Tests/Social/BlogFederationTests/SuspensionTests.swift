@@ -36,7 +36,7 @@ struct SuspensionTests {
             try await site.federationAdmin.set(HostRule(.block, target), byOperator: "olga")
             #expect(try await replies(to: post, site) == 0)
             func counts() -> [Int] {
-                let counts = site.blog.accounts.counts(of: "bob")
+                let counts = site.blog.accounts.counts(of: "bob", isForOutsider: false)
                 return [counts.followers, counts.following]
             }
             #expect(counts() == [0, 0])

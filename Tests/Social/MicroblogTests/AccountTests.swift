@@ -30,7 +30,8 @@ struct AccountTests {
         try await TestMicroblog.use { test in
             #expect(test.microblog.accounts.account(named: "ALICE")?.role == .admin)
             await expectProblem(.conflict) {
-                _ = try await test.microblog.accounts.setUp(name: "eve", password: TestMicroblog.password)
+                _ = try await test.microblog.accounts.setUp(
+                    name: "eve", password: TestMicroblog.password, access: .open)
             }
             #expect(test.microblog.accounts.account(named: "eve") == nil)
         }
@@ -43,7 +44,9 @@ struct AccountTests {
             _ = try await test.store.acting(as: .operator).setPolicy(policy, of: space)
         }
         #expect(try await !test.microblog.accounts.hasAccounts())
-        #expect(try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password).role == .admin)
+        #expect(
+            try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open).role
+                == .admin)
     }
 
     @Test("names that differ only in capitals are one name")
@@ -316,7 +319,8 @@ struct AccountTests {
             await expectProblem(.notAllowed) { try await blog.accounts.deleteAccount(of: bob, password: "wrong") }
             try await blog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
             try await eventually("the index has heard") {
-                blog.accounts.counts(of: "bob").posts == 0 && blog.accounts.counts(of: "carol").followers == 0
+                blog.accounts.counts(of: "bob", isForOutsider: false).posts == 0
+                    && blog.accounts.counts(of: "carol", isForOutsider: false).followers == 0
             }
             await expectProblem(.notFound) { _ = try await blog.timelines.status(post, for: "carol") }
             await expectProblem(.conflict) {

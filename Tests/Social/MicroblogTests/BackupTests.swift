@@ -248,7 +248,7 @@ struct BackupTests {
         let server = BackupServer(test.microblog)
         try await server.look(test.microblog.clock.now)
         #expect(server.store.made == 0)
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         try await server.look(test.microblog.clock.now)
         #expect(server.store.made == 1)
     }

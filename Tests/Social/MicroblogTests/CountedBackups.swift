@@ -100,6 +100,7 @@ final class CountedBackups: SiteBackups {
         return try state.withLock { if $0.fails { throw Full() } else { $0.log } }
     }
     func isGone(_ saved: Backup) async -> Bool { false }
+    func setRefusesStrangers(_ refuses: Bool) {}
     func setAwaitsRestore(_ awaits: Bool) { refusesClients.withLock { $0 = awaits } }
     func restart() {}
     func warn(_ sentence: String) { change { $0.warnings.append(sentence) } }

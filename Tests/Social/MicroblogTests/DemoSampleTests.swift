@@ -99,7 +99,7 @@ struct DemoSampleTests {
         try await running {
             _ = try await blog.demoSample.write()
             let guest = try #require(try await blog.demoAccounts.guest())
-            _ = try await blog.accounts.setUp(name: "guest", password: TestMicroblog.password)
+            _ = try await blog.accounts.setUp(name: "guest", password: TestMicroblog.password, access: .open)
             await expectProblem(.signedOut) { _ = try await blog.posts.post(Draft(message: "late"), as: guest) }
             try await eventually("the index knows") { blog.index.user(by: guest.session.digest) == nil }
             #expect(try await blog.demoAccounts.guest() == nil)
@@ -116,7 +116,7 @@ struct DemoSampleTests {
     func limitedPosts() async throws {
         try await running {
             _ = try await blog.demoSample.write()
-            _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
             var draft = Draft(message: "for my followers")
             draft.visibility = .private
             let id = try await blog.posts.post(draft, as: test.signIn("alice"))

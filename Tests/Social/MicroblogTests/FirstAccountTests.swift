@@ -32,7 +32,7 @@ struct FirstAccountTests {
         }
         let secret = try await test.microblog.database.clusterSecret()
         #expect(try await !test.microblog.accounts.hasAccounts())
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         await expectProblem(.notAllowed) {
             _ = try await test.microblog.accounts.signUp(
                 name: "mallory", password: TestMicroblog.password, invitation: invitation)
@@ -42,7 +42,7 @@ struct FirstAccountTests {
         #expect(try await test.raw("starling-server").count(Template([.any, .any]), in: "topics").count == 0)
         // A second setup does not delete what the first has made, either.
         await expectProblem(.conflict) {
-            _ = try await test.microblog.accounts.setUp(name: "eve", password: TestMicroblog.password)
+            _ = try await test.microblog.accounts.setUp(name: "eve", password: TestMicroblog.password, access: .open)
         }
         #expect(try await test.signIn("alice").role == .admin)
     }
@@ -90,7 +90,7 @@ struct FirstAccountTests {
     func held(hold: Hold) async throws {
         let test = TestMicroblog()
         let giveBack = try await plant(in: BlogSpaces.emptyAtFirst + ["jobs"], hold, test)
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         try await giveBack()
         for space in BlogSpaces.emptyAtFirst { #expect(try await count(in: space, test) == 0, "\(space)") }
         #expect(try await count(in: "jobs", test) == 1)
@@ -107,7 +107,7 @@ struct FirstAccountTests {
         _ = try await test.store.write(Tuple(right.map { .string($0) }), to: BlogSpaces.topics, key: nil)
         let held = try await test.store.reserve(Template.strings(nil, nil), from: BlogSpaces.topics, for: Self.minute)
         #expect(held.reserved != nil)
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         try await test.microblog.site.change("board", .isPrivate(true), by: "a test")
         await test.store.pass(milliseconds: Self.minute)
         let last = try await test.raw(BlogSpaces.server).write(Tuple([.int(1)]), to: BlogSpaces.topics, key: nil)
@@ -127,7 +127,7 @@ struct FirstAccountTests {
                 _ = try await test.store.write(Tuple(fields), to: space, key: nil)
             }
         }
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         for space in BlogSpaces.emptyAtFirst {
             for arity in arities {
                 let template = Template(
@@ -163,10 +163,12 @@ struct FirstAccountTests {
         let `operator` = test.store.acting(as: .operator)
         for (space, policy) in BlogPolicies.all { _ = try await `operator`.setPolicy(policy, of: space) }
         await expectProblem(.conflict) {
-            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         }
         _ = try await `operator`.setPolicy(nil, of: "settings")
-        #expect(try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password).role == .admin)
+        #expect(
+            try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open).role
+                == .admin)
     }
 
     @Test("a second setup is refused while one is in progress, and deletes nothing")
@@ -180,10 +182,12 @@ struct FirstAccountTests {
             Tuple(["setting-up", "somebody", ""].map { .string($0) }), to: "settings", key: nil)
         _ = try await server.write(Tuple([.int(1), .int(2), .int(3)]), to: "invitations", key: nil)
         await expectProblem(.conflict) {
-            _ = try await test.microblog.accounts.setUp(name: "eve", password: TestMicroblog.password)
+            _ = try await test.microblog.accounts.setUp(name: "eve", password: TestMicroblog.password, access: .open)
         }
         #expect(try await server.count(Template([.any, .any, .any]), in: "invitations").count == 1)
         _ = try await server.take(turn.id, from: "settings")
-        #expect(try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password).role == .admin)
+        #expect(
+            try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open).role
+                == .admin)
     }
 }

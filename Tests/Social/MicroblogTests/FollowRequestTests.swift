@@ -49,7 +49,8 @@ struct FollowRequestTests {
             #expect(try await !canRead("mallory"))
             #expect(try await !isAtHome("mallory"))
             #expect(
-                blog.accounts.counts(of: "bob").followers == 1 && blog.accounts.counts(of: "mallory").following == 0)
+                blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1
+                    && blog.accounts.counts(of: "mallory", isForOutsider: false).following == 0)
             #expect(blog.relationships.relationship(of: "mallory", to: "bob").hasAsked)
             #expect(blog.relationships.relationship(of: "bob", to: "mallory").isAsked)
             #expect(blog.relationships.requests(to: "bob", StatusPage()).accounts.map(\.name) == ["mallory"])
@@ -107,11 +108,13 @@ struct FollowRequestTests {
             try await blog.accounts.set(preferences, as: bob)
             #expect(blog.relationships.requestCount(to: "bob") == 1)
             try await approve(false, blog, as: bob)
-            #expect(blog.accounts.counts(of: "bob").followers == 1 && blog.relationships.requestCount(to: "bob") == 0)
+            #expect(
+                blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1
+                    && blog.relationships.requestCount(to: "bob") == 0)
             preferences.approvesFollowers = false
             #expect(blog.accounts.preferences(of: "bob") == preferences)
             try await approve(true, blog, as: bob)
-            #expect(blog.accounts.counts(of: "bob").followers == 1)
+            #expect(blog.accounts.counts(of: "bob", isForOutsider: false).followers == 1)
             // An import brings it along.
             let own = try await blog.exports.export(of: bob)
             #expect(own.personal.preferences.approvesFollowers)
@@ -124,7 +127,9 @@ struct FollowRequestTests {
             let (blog, bob, mallory) = (test.microblog, try await test.signIn("bob"), test.raw("mallory"))
             let (old, new) = (Fact.follow(by: "mallory", "carol"), Fact.follow(by: "mallory", "bob"))
             let tuple = try await mallory.write(Tuple(old.fields), to: old.space, key: nil).id
-            try await eventually("the old follow is there") { blog.accounts.counts(of: "carol").followers == 1 }
+            try await eventually("the old follow is there") {
+                blog.accounts.counts(of: "carol", isForOutsider: false).followers == 1
+            }
             try await approve(true, blog, as: bob)
             let secret = try await post("for friends", .private, blog, as: bob)
             let events = try await test.raw(BlogSpaces.server).events(matching: new.template, in: new.space, after: nil)
@@ -134,7 +139,9 @@ struct FollowRequestTests {
                 #expect(seen.isEmpty)
                 return blog.relationships.requestCount(to: "bob") == 1
             }
-            #expect(blog.accounts.counts(of: "bob").followers == 0 && blog.accounts.counts(of: "carol").followers == 0)
+            #expect(
+                blog.accounts.counts(of: "bob", isForOutsider: false).followers == 0
+                    && blog.accounts.counts(of: "carol", isForOutsider: false).followers == 0)
             var changes: [Event] = []
             for try await batch in events {
                 changes += batch.events

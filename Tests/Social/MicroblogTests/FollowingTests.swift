@@ -111,7 +111,7 @@ struct FollowingTests {
         defer { following.cancel() }
         try await eventually("the index is there") { blog.index.isServing }
         try await blog.database.catchUp(.local)
-        #expect(blog.accounts.counts(of: "a").posts == 2 && store.loads == 1)
+        #expect(blog.accounts.counts(of: "a", isForOutsider: false).posts == 2 && store.loads == 1)
     }
 
     @Test("reaches the position of a change in a space that it does not index")
@@ -157,7 +157,9 @@ struct FollowingTests {
         #expect(ContinuousClock.now - began >= .milliseconds(450))
         #expect(await failures.first { _ in true } == .positionGone)
         store.counter.overflows.withLock { $0 = false }
-        try await eventually("no post is missing") { blog.accounts.counts(of: "a").posts == posts }
+        try await eventually("no post is missing") {
+            blog.accounts.counts(of: "a", isForOutsider: false).posts == posts
+        }
     }
 
     @Test("hides a post that it lacks, even if a damaged tuple file still has it")
@@ -185,7 +187,7 @@ struct FollowingTests {
         await expectProblem(.notReady) { _ = try await blog.database.confirmView() }
         store.counter.trouble.withLock { $0.code = nil }
         try await eventually("it is made of everything") { blog.index.isServing }
-        #expect(blog.accounts.counts(of: "a").posts == 1)
+        #expect(blog.accounts.counts(of: "a", isForOutsider: false).posts == 1)
     }
 
     @Test("is rebuilt without a leader in a running server, and serves, but is not confirmed")
@@ -202,7 +204,7 @@ struct FollowingTests {
         try await eventually("it hears nothing") { !blog.index.isServing }
         store.counter.isGone.withLock { $0 = false }
         try await eventually("it serves again") { blog.index.isServing }
-        #expect(blog.accounts.counts(of: "a").posts == 1)
+        #expect(blog.accounts.counts(of: "a", isForOutsider: false).posts == 1)
         await #expect(throws: Failure.self) { try await blog.database.confirmView() }
         store.counter.trouble.withLock { $0.code = nil }
         let written = try await Self.post("two", store).position

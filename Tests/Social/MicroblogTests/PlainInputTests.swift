@@ -78,7 +78,9 @@ struct PlainInputTests {
             }
             let old = PostTuple.plain(user: "ALICE", topic: "t", message: "before there were accounts")
             _ = try await test.store.acting(as: .operator).write(old, to: "blog", key: nil)
-            try await eventually("the index has heard") { test.microblog.accounts.counts(of: "ALICE").posts == 1 }
+            try await eventually("the index has heard") {
+                test.microblog.accounts.counts(of: "ALICE", isForOutsider: false).posts == 1
+            }
             #expect(try await blog.timeline(.user("ALICE")) == .user("ALICE"))
             #expect(test.microblog.timelines.timeline(.user("ALICE"), for: nil) == .user("ALICE"))
             #expect(try await blog.timeline(.user("@nobody")) == .user("nobody"))

@@ -321,7 +321,7 @@ struct PolicyBypassTests {
             let mallory = test.raw("mallory")
             let new = try await mallory.write(
                 PostTuple.plain(user: "mallory", topic: "t", message: "x"), to: "blog", key: nil)
-            try await eventually("it is there") { blog.accounts.counts(of: "mallory").posts == 1 }
+            try await eventually("it is there") { blog.accounts.counts(of: "mallory", isForOutsider: false).posts == 1 }
             _ = try await mallory.replace(new.id, in: "blog", with: Tuple([.string("mallory"), .int(0)]))
             try await eventually("it has gone") {
                 try await blog.timelines.statuses(.everything, StatusPage(limit: 1), for: nil).newest == old
@@ -402,7 +402,7 @@ struct PolicyBypassTests {
                     _ = try await blog.timelines.status(id, for: reader.map(Reader.member))
                 }
             }
-            #expect(blog.accounts.counts(of: "bob").posts == 0)
+            #expect(blog.accounts.counts(of: "bob", isForOutsider: false).posts == 0)
 
             // Importing the same post again adds nothing.
             var export = AccountExport()

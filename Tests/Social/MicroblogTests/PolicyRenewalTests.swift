@@ -1,6 +1,7 @@
 @testable import BlogStore
-import Microblog
+@testable import Microblog
 @testable import MicroblogFixtures
+import RecordCoding
 import Testing
 @testable import TupleSpace
 import Waiting
@@ -30,11 +31,35 @@ struct PolicyRenewalTests {
         }
     }
 
+    @Test("An upgrade closes programs' spaces once, and hides the accounts of a site for members")
+    func closing() async throws {
+        let test = TestMicroblog()
+        let (blog, `operator`) = (test.microblog, test.store.acting(as: .operator))
+        _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        // As 0.6.0 left a site whose admin was made by a command.
+        try await blog.database.takeAll(Template(exactly: ProgramSpacesMark.fields), BlogSpaces.settings)
+        for (space, policy) in BlogPolicies.all { _ = try await `operator`.setPolicy(policy, of: space) }
+        _ = try await `operator`.setPolicy(BlogPolicies.fallback, of: nil)
+        let accounts = Account.layout.template()
+        #expect(try await test.raw(nil).count(accounts, in: BlogSpaces.accounts).count == 1)
+
+        await blog.accounts.renewPolicies()
+        #expect(try await blog.programAccess.isClosed())
+        let refusal = await #expect(throws: Failure.self) {
+            try await test.raw(nil).count(accounts, in: BlogSpaces.accounts)
+        }
+        #expect(refusal?.code == .notAllowed)
+
+        _ = try await `operator`.setPolicy(BlogPolicies.fallback, of: nil)
+        await blog.accounts.renewPolicies()
+        #expect(try await policy(nil, test) == BlogPolicies.fallback)
+    }
+
     @Test("Old default policies are upgraded and keep the rights granted under them, and custom policies stay")
     func renewed() async throws {
         let test = TestMicroblog()
         let `operator` = test.store.acting(as: .operator)
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         for (space, policy) in BlogPolicies.former { _ = try await `operator`.setPolicy(policy, of: space) }
         _ = try await `operator`.setPolicy(BlogPolicies.limitedUpToLevel12, of: BlogSpaces.limited)
         let own = Policy(read: .signedIn)

@@ -213,7 +213,7 @@ struct RaceTests {
         let test = TestMicroblog()
         let (blog, moment) = test.interrupted()
         moment.set(afterReading: BlogSpaces.settings) {
-            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         }
         let old = try await blog.database.clusterSecret()
         let new = try await test.microblog.database.clusterSecret()
@@ -228,7 +228,7 @@ struct RaceTests {
         try await eventually("the index is there") { test.microblog.index.isServing }
         let old = try await test.microblog.database.clusterSecret()
         let other = test.interrupted().microblog
-        _ = try await other.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await other.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         let new = try await other.database.clusterSecret()
         try await eventually("it has heard") { try await test.microblog.database.clusterSecret() == new }
         #expect(old != new)

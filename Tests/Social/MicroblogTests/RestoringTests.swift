@@ -144,12 +144,12 @@ struct RestoringTests {
     func programAccess() async throws {
         let closed: [Value] = [.string("spaces of programs"), .string("closed")]
         try await TestMicroblog.use { test in
-            #expect(try await test.microblog.programAccess.admitsMembers())
+            _ = try await test.store.acting(as: .operator).setPolicy(BlogPolicies.fallback, of: nil)
             try await restore(test) { later in
                 later.safeguards.append(closed)
             } _: { blog in
                 let (state, isOpen) = (
-                    try await blog.restoring.latestState(), try await blog.programAccess.admitsMembers()
+                    try await blog.restoring.latestState(), try await !blog.programAccess.isClosed()
                 )
                 #expect(state.safeguards.contains(closed) && !isOpen)
             }

@@ -79,7 +79,7 @@ struct RunningRestoreTests {
     func noJobs() async throws {
         let test = TestMicroblog()
         try await test.following(test.microblog) {
-            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
             let alice = try await test.signIn("alice")
             _ = try await test.microblog.posts.postWhenProcessed(Draft(message: "perhaps cancelled"), as: alice)
             var settings = Microblog.Settings()

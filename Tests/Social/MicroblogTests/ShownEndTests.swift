@@ -206,7 +206,7 @@ struct ShownEndTests {
         let blog = test.microblog
         // Only the index runs.
         try await test.following(blog) {
-            _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
             _ = try await blog.accounts.create(name: "bob", password: TestMicroblog.password, role: .user, by: "a test")
             try await blog.decisions.decide(Measure(.suspension, days: 7), about: "bob", by: .operator("a test"))
             wall.advance(by: .days(6))

@@ -22,7 +22,7 @@ struct SiteTests {
                 #expect(try await server.accounts.isSetupSecret(secret) == isGood, "\(secret)")
             }
         }
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
         #expect(try await !other.accounts.isSetupSecret("of a"))
         #expect(try await test.store.acting(as: .operator).tokens().tokens.isEmpty)
         // Left behind, as by a server of the first release that makes the first account.

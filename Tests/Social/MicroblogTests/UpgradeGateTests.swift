@@ -24,7 +24,7 @@ struct UpgradeGateTests {
         // This leaves due work: a scheduled post, and the policies of a new site.
         let test = TestMicroblog()
         try await test.following(test.microblog) {
-            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            _ = try await test.microblog.accounts.setUp(name: "alice", password: TestMicroblog.password, access: .open)
             _ = try await test.microblog.posts.postWhenProcessed(Draft(message: "due"), as: test.signIn("alice"))
         }
         let level = Mutex(Feature.previousRelease.level - 1)

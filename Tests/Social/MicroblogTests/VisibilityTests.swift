@@ -96,9 +96,9 @@ struct VisibilityTests {
             }
             #expect(try await scene.kinds(.home, for: "alice") == [.public, .unlisted, .private])
             #expect(try await scene.kinds(.home, for: "bob") == Set(Visibility.allCases))
-            #expect(blog.accounts.counts(of: "bob").posts == 2)
+            #expect(blog.accounts.counts(of: "bob", isForOutsider: false).posts == 2)
             let forAll = [Visibility.public, .unlisted].compactMap { scene.posts[$0] }
-            #expect(blog.accounts.counts(of: "bob").lastPost == forAll.max())
+            #expect(blog.accounts.counts(of: "bob", isForOutsider: false).lastPost == forAll.max())
         }
     }
 
@@ -113,7 +113,9 @@ struct VisibilityTests {
                 posts.append(try await blog.posts.post(draft, as: bob))
             }
             func expect(_ count: Int) async throws {
-                try await eventually("\(count) count") { blog.accounts.counts(of: "bob").posts == count }
+                try await eventually("\(count) count") {
+                    blog.accounts.counts(of: "bob", isForOutsider: false).posts == count
+                }
                 #expect(blog.site.counts(now: 0).posts == count)
             }
             try await post("tea")

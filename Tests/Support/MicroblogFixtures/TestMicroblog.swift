@@ -53,7 +53,7 @@ struct TestMicroblog {
         let following = Task { await test.microblog.run() }
         defer { following.cancel() }
         try await eventually("the index is there") { test.microblog.index.isServing }
-        _ = try await test.microblog.accounts.setUp(name: "alice", password: password)
+        _ = try await test.microblog.accounts.setUp(name: "alice", password: password, access: .open)
         for name in ["bob", "carol", "mallory"] as [AccountName] {
             _ = try await test.microblog.accounts.create(name: name, password: password, role: .user, by: "a test")
         }

@@ -70,8 +70,9 @@ final class TestBrowser {
     }
 
     /// Makes the first account.
-    func setUp() async throws {
-        let reply = try await send("/setup", [("secret", "the secret"), ("name", name), ("password", Self.password)])
+    func setUp(access: String = "open") async throws {
+        let reply = try await send(
+            "/setup", [("secret", "the secret"), ("name", name), ("password", Self.password), ("access", access)])
         try #require(reply.status == 303, "\(reply.body)")
     }
 

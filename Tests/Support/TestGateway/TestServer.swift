@@ -118,6 +118,7 @@ func withServer(
     configuration.legacyTimeout = .seconds(60)
     configuration.setupSecret = "the secret"
     configuration.microblog = Microblog.Settings()
+    configuration.anyoneCanWrite = true
     configured(&configuration)
     let checked = (store as? InMemoryTupleStore).map { DeclaredRecordsStore(whole: $0) }
     let server = try GatewayServer(

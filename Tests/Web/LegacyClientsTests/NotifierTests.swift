@@ -49,7 +49,7 @@ struct NotifierTests {
     @Test("Posts in a private topic cause no notification")
     func closed() async throws {
         let blog = Microblog(store: store)
-        _ = try await blog.accounts.setUp(name: "alice", password: "a horse on the battery")
+        _ = try await blog.accounts.setUp(name: "alice", password: "a horse on the battery", access: .open)
         try await blog.site.change("secrets", .isPrivate(true), by: "a test")
         try await blog.site.change("secrets", .reader("alice", true), by: "a test")
         let receiver = try await DatagramReceiver()

@@ -67,7 +67,7 @@ struct OtherSitesTests {
         let microblog = Microblog(store: InMemoryTupleStore(), settings: settings)
         let running = Task { await microblog.run() }
         defer { running.cancel() }
-        _ = try await microblog.accounts.setUp(name: "alice", password: "correct horse battery staple")
+        _ = try await microblog.accounts.setUp(name: "alice", password: "correct horse battery staple", access: .open)
         let admission = RequestAdmission(
             microblog: microblog,
             sessions: WebSessions(

@@ -13,6 +13,7 @@ import TupleSpace
 final class OneBackup: SiteBackups {
     let (serverName, cluster, machine, members) = ("a", "c1", "atlas", ["a": "1"])
     private let made = Mutex<[SavedBackup]>([])
+    func setRefusesStrangers(_ refuses: Bool) {}
     func setAwaitsRestore(_ awaits: Bool) {}
     static let name = "starling-2026-12-25-030000.snapshot"
     let restores = Mutex(Restores())

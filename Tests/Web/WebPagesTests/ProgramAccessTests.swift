@@ -19,7 +19,7 @@ struct ProgramAccessTests {
     }
 
     @Test(
-        "only a site for its members keeps them out at first, and the others warn in one place",
+        "every new site keeps members out",
         arguments: ["open", "members", "closed"])
     func firstChoice(access: String) async throws {
         try await withServer(store: store) { client in
@@ -40,13 +40,11 @@ struct ProgramAccessTests {
             }
             #expect(try await statuses(program.text) == [200, 200, 200])
             #expect(try await statuses(key("alice")) == [200, 200, 200])
-            #expect(try await statuses(key("bob")) == (access == "open" ? [200, 200, 200] : [403, 403, 403]))
+            #expect(try await statuses(key("bob")) == [403, 403, 403])
 
-            let command = "starling admin policy close"
-            #expect(try await alice.page("/admin/queues").text.contains(command) == (access == "open"))
             for path in ["/admin/queues/mails", "/spaces/mails%20jobs"] {
                 let text = try await alice.page(path).text
-                #expect(text.contains("receipt 17") && !text.contains(command), "\(text)")
+                #expect(text.contains("receipt 17"), "\(text)")
             }
         }
     }

@@ -63,7 +63,7 @@ struct ListedStart: Sendable {
     }
 
     private func address(_ setting: Setting, _ listed: String, _ settings: Settings) throws(CLIError) -> ListenAddress {
-        try ServePlan.address(setting, settings, listed, isOpen: settings.flag(.open))
+        try ServePlan.address(setting, settings, listed, isOpen: settings.isOpen())
     }
 
     /// The plan of a server that has data; nil if it is empty.

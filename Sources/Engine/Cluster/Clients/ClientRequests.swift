@@ -32,6 +32,8 @@ final class ClientRequests {
     /// Whether this server waits for a restore, or for its end. Before it, clients must not be told that their tokens or tuples do not exist. During
     /// it, they must not use rights that were withdrawn after the backup.
     var awaitsRestore = false
+    /// Whether this server refuses clients that are no operators and have no token, because the site has no admin yet.
+    var refusesStrangers = false
     /// Whether this server began with restored data. It then serves clients without a token meanwhile, so that operators can inspect the tuples.
     var isRestored = false
     /// The server that has continued this cluster's history after a recovery. Reads here would be outdated, and writes would be lost.
@@ -68,6 +70,11 @@ final class ClientRequests {
         }
         if awaitsRestore, !connection.isOperator, needsData(request, from: connection) {
             return replies.answer(connection, request.id, .failed(.awaitsRestore), at: replica.position)
+        }
+        if refusesStrangers, connection.credential == .anonymous, !connection.isOperator,
+            needsData(request, from: connection)
+        {
+            return replies.answer(connection, request.id, .failed(.awaitsAdmin), at: replica.position)
         }
         do throws(MalformedBytes) {
             switch request.kind {
@@ -335,4 +342,9 @@ extension Failure {
     fileprivate static let awaitsRestore = Failure(
         .noLeader,
         "this server waits until a backup is restored and the site is open, or somebody creates the first account")
+    /// Its code makes clients try the other servers, which may not be upgraded yet.
+    fileprivate static let awaitsAdmin = Failure(
+        .noLeader,
+        "until its first account exists, this cluster serves only operators and their tokens: send a token of `starling admin token create --user NAME`, or start the servers with --anyone-can-write"
+    )
 }

@@ -276,6 +276,7 @@ final class ReplicaThread<Files: FileSystem> {
         case .sendBlob(let bytes, let server, let lane): _ = transport.sendBlob(bytes, to: server, over: lane)
         case .blobExported(let token, let result): endpoint.requests.deliver(result, to: token, at: replica.position)
         case .awaitsRestore(let awaits): endpoint.requests.awaitsRestore = awaits
+        case .refusesStrangers(let refuses): endpoint.requests.refusesStrangers = refuses
         case .successor(let name): endpoint.requests.successor = name
         case .watchGateways(let serve): gatewaysServe = serve
         case .toggleCut: isCut.toggle()

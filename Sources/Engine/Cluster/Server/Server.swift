@@ -254,7 +254,10 @@ public final class Server: Sendable {
     /// Makes the server refuse all native clients but operators, because it waits for a restore, or serve them again.
     package func setAwaitsRestore(_ awaits: Bool) { inbox.post(.awaitsRestore(awaits)) }
 
-    /// Does the same because the named server has a newer history; nil serves them again.
+    /// Does the same for clients without a token, because the site has no admin yet.
+    package func setRefusesStrangers(_ refuses: Bool) { inbox.post(.refusesStrangers(refuses)) }
+
+    /// Refuses all clients but operators because the named server has a newer history; nil serves them again.
     package func setSuccessor(_ name: String?) { inbox.post(.successor(name)) }
 
     /// Makes this server hand over its leadership while its gateways refuse their clients.

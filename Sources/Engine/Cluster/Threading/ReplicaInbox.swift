@@ -80,6 +80,7 @@ extension ReplicaInbox {
         case sendBlob([UInt8], to: NodeID, over: PeerLane)
         case blobExported(RequestToken, Result<BlobPiece, Failure>)
         case awaitsRestore(Bool)
+        case refusesStrangers(Bool)
         case successor(String?)
         case watchGateways(@Sendable () -> Bool)
         /// Takes a full snapshot of everything that is applied now, as soon as one can begin.

@@ -1,3 +1,4 @@
+import BlogIndexing
 import BlogModel
 import BlogStore
 import Localization
@@ -20,15 +21,17 @@ extension AccountService {
     /// Whether the site needs an admin, and this server has not yet found one. Reading this costs no request.
     package var mayAwaitAdmin: Bool { needsAdmin && !isKnownToHaveAccounts }
 
-    /// Whether the site needs an admin, and has none. Another server may have made the first account a moment ago.
-    package func awaitsAdmin() async throws -> Bool {
-        guard mayAwaitAdmin, try await !hasAccounts() else { return false }
-        return try await confirmNoAccounts()
+    /// Whether this server joins older ones that still obey strangers, and its operator has not decided about those.
+    package func awaitsChoiceAboutStrangers() async throws -> Bool {
+        guard mayAwaitAdmin, index.isServing, !database.upgrade.offers(.refusingStrangers), try await !hasAccounts(),
+            case .tokens(let tokens, _) = try await admin.ask(.tokens(after: nil, limit: 1), consistency: .local).reply
+        else { return false }
+        return tokens.isEmpty
     }
 
     /// Makes the first account, which is an admin's. From then on, people need an account to write.
     /// - Throws: `conflict` if there are accounts, or somebody else is making the first one at this moment.
-    package func setUp(name: AccountName, password: String, access: SiteAccess = .open) async throws -> Account {
+    package func setUp(name: AccountName, password: String, access: SiteAccess = .members) async throws -> Account {
         let name = name.plain
         try Self.check(name: name, .password(password))
         guard try await confirmNoAccounts() else { throw BlogError(.conflict, "There are accounts here already.") }
@@ -38,16 +41,14 @@ extension AccountService {
         let turn = try await takeTurn()
         do {
             try await clearAway(before: turn)
-            if access == .closed { try await AccessService(database: database).guardPolicies() }
-            // A default policy that an operator has chosen stays as it is.
-            if access != .open, try await admin.policy(of: nil).policy == BlogPolicies.fallback {
-                try await ProgramAccess(database: database).close()
-            }
+            try await AccessService(database: database).guardPolicies(for: access)
+            try await ProgramAccess(database: database).closeUnlessChosen()
             var steps: [Transaction.Step] =
                 BlogDatabase.renewSecret() + PreviewChoice.usual.steps + [
                     .absent(space: BlogSpaces.settings, .init(SetupMark.template)),
                     .write(SetupMark.fields(founder: .name(name)), to: BlogSpaces.settings), MailTexts.on.written,
                     .write(Founding.fields(at: clock.now), to: BlogSpaces.settings),
+                    .write(ProgramSpacesMark.fields, to: BlogSpaces.settings),
                     .write(
                         SignUpSetting.layout.fields(choice: .string(SignUpRule.invitation.rawValue)),
                         to: BlogSpaces.settings),
@@ -131,5 +132,7 @@ extension AccountService {
 
 extension BlogError {
     package static let awaitsAdmin = BlogError(
-        .outOfOrder, "This site has no admin yet. The link for creating the first account is in the server’s log.")
+        .outOfOrder,
+        "This site has no admin yet. The link for creating the first account is in the server’s log. Until then, programs need an operator’s token, unless the servers have the setting anyone-can-write."
+    )
 }

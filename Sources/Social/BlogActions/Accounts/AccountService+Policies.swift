@@ -29,6 +29,9 @@ extension AccountService {
         try await dropHeldByStrangers()
         try await renewFormerPolicies()
         try await database.openLimited()
+        let access = AccessService(database: database)
+        try await access.guardPolicies(for: access.read())
+        try await ProgramAccess(database: database).closeAfterUpgrade()
         return true
     }
 

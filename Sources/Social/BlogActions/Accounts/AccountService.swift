@@ -54,6 +54,16 @@ package final class AccountService: BlogService {
     /// The account as this server's index has it.
     package func account(named name: AccountName) -> Account? { index.read { $0.account(name) } }
 
+    /// The same for a route that visitors may use.
+    package func account(named name: AccountName, for reader: Reader?) -> Account? {
+        index.read { $0.account(name, for: reader) }
+    }
+
+    /// Whether the reader may know that the account exists.
+    package func isKnown(_ account: Account, to reader: Reader?) -> Bool {
+        reader != nil || index.read { !$0.outsiders.hide(account.name, from: nil) }
+    }
+
     /// Whether another local account goes by the same name.
     package func hasNamesake(_ account: Account) -> Bool { index.read { $0.accounts.hasNamesake(account) } }
 
@@ -102,9 +112,11 @@ package final class AccountService: BlogService {
 }
 
 extension AccountService {
-    package func counts(of name: AccountName) -> AccountCounts {
+    /// - Parameter isForOutsider: whether a visitor or another instance gets the numbers.
+    package func counts(of name: AccountName, isForOutsider: Bool) -> AccountCounts {
         index.read { state in
-            var counts = state.statuses.counts(of: name)
+            let isLimited = isForOutsider && state.outsiders.include(nil)
+            var counts = isLimited ? state.outsiders.counts(of: name) : state.statuses.counts(of: name)
             // A remote account's own instance knows more.
             if let totals = state.federation.actors[name]?.survey?.totals, totals.count == 3 {
                 (counts.followers, counts.following) = (

@@ -89,6 +89,8 @@ package final class FederationMemory: Sendable {
 
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
     private let currentFinder = Mutex(WeakFinder())
+    /// See `introduceEarlierMembers`.
+    let hasIntroduced = Mutex(false)
     /// Only one `RetentionSweep` may run at a time.
     package let sweeping = Mutex(())
     /// The remote posts that were within a quota at the last sweep.

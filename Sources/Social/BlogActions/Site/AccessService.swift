@@ -30,12 +30,10 @@ package struct AccessService: BlogService {
         transaction.add(.auditEntry("access", administrator.name, access.rawValue))
         transaction.federate(.nothing)
         if access != .open { transaction.add(contentsOf: try await stepsForNewClub()) }
-        if access == .closed {
-            transaction.add(try await stepWithoutFederation())
-            try await guardPolicies()
-            // The addresses of all pictures need signatures from now on.
-            _ = try await database.clusterSecret()
-        }
+        if access == .closed { transaction.add(try await stepWithoutFederation()) }
+        try await guardPolicies(for: access)
+        // The addresses of profile pictures need signatures from now on.
+        if access != .open { _ = try await database.clusterSecret() }
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
@@ -62,8 +60,8 @@ package struct AccessService: BlogService {
     package func restore(_ later: SiteAccess) async throws {
         guard later != .open, ![later, .closed].contains(try await read()) else { return }
         var steps = later.steps
+        try await guardPolicies(for: later)
         if later == .closed {
-            try await guardPolicies()
             if var setting = try await database.federationSetting(.linearizable)?.setting, setting.state == .on {
                 setting.state = .off
                 steps += FederationSetting.steps(to: setting, by: "operator")
@@ -74,22 +72,26 @@ package struct AccessService: BlogService {
 
     // MARK: - Clients of the tuplespace
 
-    /// The microblog's spaces that clients can read without a token.
-    private static let openSpaces = [BlogSpaces.posts, BlogSpaces.accounts, "names"]
+    /// Keeps clients without a token from the spaces that the choice hides. It keeps whatever else an operator has put into the policies.
+    ///
+    /// Each clause refers to the setting, so one transaction closes or opens the site for all kinds of clients.
+    func guardPolicies(for access: SiteAccess) async throws {
+        func absent(_ access: SiteAccess) -> Condition {
+            .absent(space: BlogSpaces.settings, access.fields.map { .value($0) })
+        }
+        guard access != .open else { return }
+        let people = [BlogSpaces.accounts, "names"]
+        try await add([.signedIn, .role(TokenRecord.adminRole), absent(.members)], toReadersOf: people)
+        if access == .closed { try await add([.signedIn, absent(.closed)], toReadersOf: [BlogSpaces.posts] + people) }
+    }
 
-    /// The clause refers to the setting, so one transaction closes or opens the site for all kinds of clients.
-    private static let clause: [Condition] = [
-        .signedIn, .absent(space: BlogSpaces.settings, SiteAccess.closed.fields.map { .value($0) }),
-    ]
-
-    /// Adds the clause to the policies, and keeps whatever else an operator has put there.
-    func guardPolicies() async throws {
-        for space in Self.openSpaces {
+    private func add(_ clause: [Condition], toReadersOf spaces: [String]) async throws {
+        for space in spaces {
             var found = try await admin.policy(of: space).policy
             if found == nil { found = try await admin.policy(of: nil).policy }
             var policy = found ?? Policy()
-            guard !policy.read.clauses.contains(Self.clause) else { continue }
-            policy.read.clauses.append(Self.clause)
+            guard !policy.read.clauses.contains(clause) else { continue }
+            policy.read.clauses.append(clause)
             _ = try await admin.setPolicy(policy, of: space)
         }
     }

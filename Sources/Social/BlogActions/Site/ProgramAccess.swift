@@ -7,7 +7,7 @@ import TupleSpace
 ///
 /// A member's key and a program's token are both tokens. Only the role tells a policy which is which, so a token without it is refused.
 package struct ProgramAccess: BlogService {
-    /// The role of the tokens that operators create, once the default policy asks for it.
+    /// The role of the tokens that operators create.
     package static let role = "program"
     private static let clause: [Condition] = [.role(role), .role(TokenRecord.adminRole), .user(BlogSpaces.server)]
 
@@ -15,25 +15,31 @@ package struct ProgramAccess: BlogService {
 
     package init(database: BlogDatabase) { self.database = database }
 
-    /// Whether `close` has set this default policy.
-    package static func isClosed(by policy: Policy?) -> Bool { policy?.read.clauses.contains(clause) ?? false }
-
+    /// Whether `close` has set the default policy.
     package func isClosed() async throws -> Bool {
-        Self.isClosed(by: try await admin.policy(of: nil, consistency: .local).policy)
+        try await admin.policy(of: nil, consistency: .local).policy?.read.clauses.contains(Self.clause) ?? false
     }
 
-    /// Whether the default policy lets every member read or write.
-    package func admitsMembers() async throws -> Bool {
-        let policy = try await admin.policy(of: nil).policy ?? Policy()
-        return [policy.read, policy.write].contains { $0.clauses.allSatisfy { $0.contains(.signedIn) } }
+    /// A default policy that an operator has chosen stays as it is.
+    func closeUnlessChosen() async throws {
+        if try await admin.policy(of: nil).policy == BlogPolicies.fallback { try await close() }
+    }
+
+    /// Does that once for a site whose first account was made by an earlier release.
+    func closeAfterUpgrade() async throws {
+        let (space, mark) = (BlogSpaces.settings, ProgramSpacesMark.fields)
+        guard try await server.count(Template(exactly: mark), in: space, consistency: .linearizable).count == 0 else {
+            return
+        }
+        try await closeUnlessChosen()
+        try await database.commitUnlessChanged(
+            BlogTransaction([.absent(space: space, .init(exactly: mark)), .write(mark, to: space)]))
     }
 
     /// Leaves the spaces to admins and to programs' tokens. It keeps whatever else an operator has put into the default policy.
-    /// - Returns: the users of these tokens, sorted.
-    @discardableResult
-    package func close() async throws -> [String] {
+    package func close() async throws {
         // The roles come first, so that no running program is refused.
-        _ = try await assignRoles()
+        try await assignRoles()
         var policy = try await admin.policy(of: nil).policy ?? Policy()
         // A member who may set a space's policy could open it again.
         for right in [\Policy.write, \.read, \.take] + (policy.administer == .nobody ? [] : [\.administer]) {
@@ -42,12 +48,11 @@ package struct ProgramAccess: BlogService {
         }
         _ = try await admin.setPolicy(policy, of: nil)
         // A token may have been created meanwhile. And a new key has no session for a moment, so it may have passed for a program's token.
-        return try await assignRoles()
+        try await assignRoles()
     }
 
     /// Gives the role to every token that is no member's key, and to no other.
-    /// - Returns: the users of the tokens with the role.
-    private func assignRoles() async throws -> [String] {
+    private func assignRoles() async throws {
         let tokens = try await admin.allTokens()
         let sessions = try await server.readAllPages(SessionRecord.template(kind: .key), from: BlogSpaces.sessions)
         let keys = Set(sessions.compactMap { SessionRecord($0)?.digest })
@@ -60,7 +65,6 @@ package struct ProgramAccess: BlogService {
             }
             _ = try await admin.setToken(changed)
         }
-        return Set(tokens.filter { !keys.contains($0.digest) }.map(\.user)).sorted()
     }
 
     /// Whether the tuplespace knows a token, which has no session. This asks only this server.

@@ -13,7 +13,7 @@ package struct WeeklyActivity: Equatable, Sendable {
 }
 
 extension SiteService {
-    /// The latest weeks, the current one first.
+    /// The latest weeks as outsiders may know them, the current one first.
     package func activity(weeks: Int = 12, now: WallTime) -> [WeeklyActivity] {
         let (today, week) = (max(now.dayNumber, 7), TimeSpan.days(7))
         // 1970 began on a Thursday.
@@ -26,18 +26,23 @@ extension SiteService {
             let next = clock.firstID(at: start + week)
             return index.read { state in
                 var activity = WeeklyActivity(start: start)
-                state.everything.forEach(above: first, below: next, newestFirst: false) { _ in
+                var authors: Set<AccountName> = []
+                let isLimited = state.outsiders.include(nil)
+                state.everything.forEach(above: first, below: next, newestFirst: false) { post in
                     activity.posts += 1
+                    if isLimited, let author = state.author(ofPost: post) { authors.insert(author) }
                     return true
                 }
-                for person in state.people.all where person.posts.newest ?? .zero > first && state.isLocalUser(person) {
+                activity.people = authors.count
+                for person in isLimited ? [] : state.people.all
+                where person.posts.newest ?? .zero > first && state.isLocalUser(person) {
                     person.posts.forEach(above: first, below: next, newestFirst: false) { _ in
                         activity.people += 1
                         return false
                     }
                 }
                 activity.newAccounts = state.accounts.all.count {
-                    (start..<start + week).contains(clock.time(of: $0.id))
+                    (start..<start + week).contains(clock.time(of: $0.id)) && !state.outsiders.hide($0.name, from: nil)
                 }
                 return activity
             }
@@ -46,7 +51,11 @@ extension SiteService {
 
     /// The public statistics. A closed site reports zeros.
     package var publishedCounts: (accounts: Int, posts: Int, active: Int) {
-        AccessService(database: database).isClosed ? (0, 0, 0) : counts(now: clock.now)
+        switch AccessService(database: database).current {
+        case .open: counts(now: clock.now)
+        case .members: index.read { $0.outsiders.siteCounts(activeAbove: clock.firstID(at: clock.now - .days(30))) }
+        case .closed: (0, 0, 0)
+        }
     }
 
     /// The numbers of accounts, of posts that everybody may read, and of people who posted within the last 30 days.

@@ -218,7 +218,7 @@ package struct InboxService: BlogService {
         transaction.add(accept.step(object: follow.id))
     }
 
-    /// Makes a follow by a limited actor wait for approval, even if the user accepts everybody else.
+    /// Makes a follow wait for approval if its actor is limited or the site is not open, even if the user accepts everybody else.
     /// - Returns: whether the follow waits for this reason.
     private func hold(
         _ follower: AccountName, of followed: AccountName, isNew: Bool, _ transaction: inout BlogTransaction
@@ -229,9 +229,11 @@ package struct InboxService: BlogService {
         }
         let record = PersonalRecord.heldFollower(by: followed, user: .name(follower))
         transaction.add(.takeIfAny(space: record.kind.space, .init(record.template)))
-        guard index.read({ $0.isLimited(follower) && !$0.followers.contains(followed, of: follower) }) else {
-            return false
+        let waits = index.read { state in
+            state.members.access != .open
+                || state.isLimited(follower) && !state.followers.contains(followed, of: follower)
         }
+        guard waits else { return false }
         transaction.add(record.written)
         return true
     }

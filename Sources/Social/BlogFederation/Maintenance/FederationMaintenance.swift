@@ -36,6 +36,7 @@ package struct FederationMaintenance: BlogService {
         try await federationAdmin.settleSuspensions()
         try await releaseFollowed()
         if isRealSite, federation.setting?.state == .on {
+            try await federation.introduceEarlierMembers()
             try await database.announceFollowersOnly()
             try await acceptWaitingFollowers()
             try await moveFollows()

@@ -59,12 +59,14 @@ package struct Listings {
         return authors.contains { $0.map { reader.mutes($0) || reader.blocks($0) } ?? false }
     }
 
-    /// Returns a test whether a reader sees a user in a list of people: the account exists, and neither blocks the other.
+    /// Returns a test whether a reader sees a user in a list of people: the account exists, the site does not hide it, and neither blocks the other.
     /// - Parameter withBlocked: whether the reader sees also people whom they block themselves.
     package func isSeen(by reader: Reader?, withBlocked: Bool = false) -> (AccountName) -> Bool {
         let person = reader.name.flatMap { state.people.number(of: $0) }
+        let isOutsider = state.outsiders.include(reader)
         return { name in
             guard state.hasAccount(name), !state.federation.isSuspended(name) else { return false }
+            if isOutsider, !state.outsiders.isPublic(name) { return false }
             guard let reader else { return true }
             guard let other = state.people.number(of: name) else {
                 return withBlocked
@@ -78,10 +80,11 @@ package struct Listings {
 
     /// Whether a reader sees the contents of a user's profile. The profile of a suspended user is visible only to that user, moderators and admins.
     package func seesProfile(of name: AccountName, _ reader: Reader?) -> Bool {
-        name == reader.name || state.author(name).standing != .suspended || reader?.isStaff == true
+        guard !state.outsiders.hide(name, from: reader) else { return false }
+        return name == reader.name || state.author(name).standing != .suspended || reader?.isStaff == true
     }
 
-    /// Whether a reader sees whom a user follows, and who follows the user. The numbers are visible to everybody.
+    /// Whether a reader sees whom a user follows, and who follows the user. The numbers are on the profile in any case.
     package func seesFollows(of name: AccountName, _ reader: Reader?) -> Bool {
         name == reader.name
             || !state.preferences(of: name).hidesFollows && seesProfile(of: name, reader) && isSeen(by: reader)(name)

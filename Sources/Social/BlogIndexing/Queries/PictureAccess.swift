@@ -31,10 +31,16 @@ package struct PictureAccess {
         }
     }
 
-    /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
+    /// Whether visitors may see an image.
     package func isPublic(picture image: TupleID, of owner: AccountName) -> Bool {
-        state.members.access == .closed
-            ? owner == PictureRecord.emojiOwner : isShown(picture: image, of: owner, to: nil)
+        if owner == PictureRecord.emojiOwner { return true }
+        return isOnProfile(picture: image, of: owner) && hasPublicProfile(owner)
+            || isInPost(image, of: owner, readableBy: nil)
+    }
+
+    /// Whether everybody may see the person's avatar and header. Other instances fetch them without a signature.
+    package func hasPublicProfile(_ name: AccountName) -> Bool {
+        state.members.access != .closed && state.outsiders.isKnownElsewhere(name)
     }
 
     package func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
@@ -105,7 +111,7 @@ package struct PictureAccess {
         shown(image, state.media[image.id], of: PreviewCard.owner, signedFor: .owner)
     }
 
-    /// The address of an avatar or header on a closed site, for an app.
+    /// The address of an avatar or header that is not public, for an app.
     /// - Parameter session: nil for somebody who is not signed in.
     package func address(ofClosedProfilePicture id: TupleID, of owner: AccountName, for session: SessionRecord?)
         -> String

@@ -102,6 +102,10 @@ package struct StatusBuilder {
                 view.boosts = state.marks.all(.boost, on: post.id).count { everybody.allows($0.id) }
             }
             view.favourites = state.reactions.shownCount(.favourite, on: post.id)
+            if state.outsiders.include(reader) {
+                view.boosts = max(0, view.boosts - state.outsiders.hiddenCount(.boost, on: post.id))
+                view.favourites -= state.outsiders.hiddenCount(.favourite, on: post.id)
+            }
             view.readerState[.isFavourite] =
                 person.flatMap { state.marks.id(of: .favourite, by: $0, on: post.id) } != nil
             view.readerState[.isBoosted] = person.flatMap { state.marks.id(of: .boost, by: $0, on: post.id) } != nil

@@ -60,7 +60,7 @@ struct PostIndexer {
         let id = post.id
         let person = state.people.register(post.user)
         state.people.list(post: id, by: person, isPresent: true)
-        if !post.isPlain { addLimits(of: post) }
+        if !post.isPlain { addLimits(of: post, by: person) }
         let isInPrivateTopic =
             !state.topicRights.isEmpty && state.topicRules.isPrivate(topic: post.topic.key)
         if post.visibility.isClosed || isInPrivateTopic { state.people.countClosedPosts(1, of: person) }
@@ -117,8 +117,9 @@ struct PostIndexer {
     /// A post is listed under at most this many of its `#words`.
     private static let wordsPerPost = 50
 
-    private func addLimits(of post: Post) {
+    private func addLimits(of post: Post, by person: PersonID) {
         let (id, entry) = (post.id, LimitedTable.Entry(post))
+        if !entry.isForVisitors { state.people.countUnpublishedPosts(1, of: person) }
         if let remote = post.remote {
             state.federation.posts.add(id, remote, bytes: Value.list(post.fields).encodedByteCount)
         }
@@ -159,6 +160,7 @@ struct PostIndexer {
             state.people.countClosedPosts(-1, of: header.author)
         }
         if let old {
+            if !old.isForVisitors { state.people.countUnpublishedPosts(-1, of: header.author) }
             for image in old.details.attachments where !isRemote {
                 state.picturedPosts.set(image.id, in: id, by: author, isPresent: false)
             }
@@ -232,4 +234,8 @@ struct PostIndexer {
         state.localPosts.set(id, isPresent: true)
         state.posts[id] = PostHeader(author: person, topic: topic)
     }
+}
+
+extension LimitedTable.Entry {
+    fileprivate var isForVisitors: Bool { reach == .anywhere && !visibility.isClosed }
 }

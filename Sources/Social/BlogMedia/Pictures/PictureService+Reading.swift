@@ -65,10 +65,15 @@ extension PictureService {
         return signed
     }
 
+    /// Whether everybody may see the person's avatar and header.
+    package func hasPublicProfile(_ name: AccountName) -> Bool {
+        index.read { $0.pictureAccess.hasPublicProfile(name) }
+    }
+
     /// The address of an avatar or header for an app.
     package func address(ofProfilePicture id: TupleID, of owner: AccountName, for session: SessionRecord?) -> String {
         index.read { state in
-            guard state.members.access == .closed else { return "/media/\(id)" }
+            guard !state.pictureAccess.hasPublicProfile(owner) else { return "/media/\(id)" }
             return state.pictureAccess.address(ofClosedProfilePicture: id, of: owner, for: session)
         }
     }

@@ -66,3 +66,12 @@ package enum SignUpSetting {
         "sign-up", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
         afterRestore: .fromLatestState)
 }
+
+/// Says that programs' spaces were closed to members once. An operator who opens them afterwards has chosen so.
+package enum ProgramSpacesMark {
+    package static let layout = RecordLayout<ChoiceColumn>(
+        "program spaces", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
+        afterRestore: .fromBackup)
+
+    package static let fields = layout.fields(choice: .string("closed once"))
+}

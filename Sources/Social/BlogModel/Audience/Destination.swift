@@ -28,6 +28,7 @@ package struct Destination: Equatable, Sendable {
             if let chosen = signs.chosenTopic, !chosen.mayPost { topic = chosen }
         }
         let audience = choice.within(topic.isPrivate ? topic.name : nil).naming(people)
+            .keptOnSite(if: visibility == .private && signs.keepsFollowersOnSite(naming: people))
         if case .members(_, isInGroup: false) = audience, signs.reachesAllMembers, !signs.isImported {
             self.init(audience, topic.name, goesToAllMembers: true)
         } else {
@@ -148,6 +149,11 @@ extension AudienceSigns {
         [choice, parent?.audience, quoted?.audience, decided].contains { $0?.isMembersOnly == true }
             || chosenTopic?.isGroup == true || namedTopics.contains(where: \.isGroup)
             || parent?.topic.isGroup == true || quoted?.topic.isGroup == true
+    }
+
+    /// Unless the site is open, an app's *Public* stays on the site. So *Followers only*, which is narrower, must not leave it either.
+    fileprivate func keepsFollowersOnSite(naming people: [AccountName]) -> Bool {
+        federates && access != .open && parent?.author.isRemote != true && !people.contains(where: \.isRemote)
     }
 
     /// The author of a members-only post would believe that these people got it.

@@ -12,11 +12,13 @@ package enum Feature: Sendable, CaseIterable {
     case leavingWhileSuspended
     /// Older servers serve a private picture only by a signature that names no reader.
     case picturesForReaders
+    /// Older servers obey everybody until the first account exists.
+    case refusingStrangers
 
     package var level: UInt32 {
         switch self {
         case .previousRelease: 13
-        case .revocations, .leavingWhileSuspended, .picturesForReaders: 14
+        case .revocations, .leavingWhileSuspended, .picturesForReaders, .refusingStrangers: 14
         }
     }
 }

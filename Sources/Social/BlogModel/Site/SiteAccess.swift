@@ -7,7 +7,7 @@ import TupleSpace
 @usableFromInline package enum SiteAccess: String, Sendable, CaseIterable {
     /// Authors choose which posts are for members only.
     case open
-    /// Posts are for members only, unless their authors choose otherwise.
+    /// Posts are for members only, unless their authors choose otherwise. Visitors know only of the authors of public posts.
     case members
     /// Visitors see only the site's name, rules and sign-in.
     case closed

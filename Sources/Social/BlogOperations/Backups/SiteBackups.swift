@@ -77,6 +77,8 @@ package protocol SiteBackups: SiteRestores {
     func restart()
     /// Makes this server refuse native clients while the site waits for a restore, or serve them again.
     func setAwaitsRestore(_ awaits: Bool)
+    /// Does the same for clients without a token, while the site waits for its first admin.
+    func setRefusesStrangers(_ refuses: Bool)
     /// Logs a warning for operators.
     func warn(_ sentence: String)
 

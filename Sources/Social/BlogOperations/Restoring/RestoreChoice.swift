@@ -39,15 +39,20 @@ package final class RestoreChoice: BlogService {
     package func run() async {
         guard let store = backups.store else { return }
         var told: Bool?
+        var toldOfStrangers = false
         repeat {
             // A server that is busy or stopping keeps its last decision.
             let isClosed = (try? await isClosedByRestore()) ?? told ?? isRestored
-            let refuses = await decide() || isClosed || site.accounts.mayAwaitAdmin
+            let refuses = await decide() || isClosed
+            // This comes first, so that no stranger gets in between the two.
+            let refusesStrangers = site.accounts.mayAwaitAdmin
+            if refusesStrangers != toldOfStrangers { store.setRefusesStrangers(refusesStrangers) }
+            toldOfStrangers = refusesStrangers
             if refuses != told { store.setAwaitsRestore(refuses) }
             told = refuses
-            if !refuses, site.accounts.isKnownToHaveAccounts, restoring.isKnownToBeOver { return }
+            if !refuses, !refusesStrangers, site.accounts.isKnownToHaveAccounts, restoring.isKnownToBeOver { return }
             // Tuples of other servers cause no event here.
-        } while await Task.pause(for: told == true ? .milliseconds(200) : .seconds(1))
+        } while await Task.pause(for: told == true || toldOfStrangers ? .milliseconds(200) : .seconds(1))
     }
 
     /// While a restored site is closed, revoked tokens may still be valid, and private topics public.

@@ -27,7 +27,7 @@ struct SearchConditions {
         func person(_ name: AccountName) -> AccountName? {
             if name.key == "me" { return reader }
             let name = state.readName(ofUser: name)
-            return state.account(name) == nil ? nil : name
+            return state.account(name, for: reader.map(Reader.member)) == nil ? nil : name
         }
         switch condition {
         case .from(let name): return person(name).map { .from($0) }

@@ -13,7 +13,9 @@ extension TimelineService {
         index.read { state in
             switch timeline {
             case .everyone: return timeline
-            case .user(let name): return .user(state.readName(ofUser: name))
+            case .user(let given):
+                let name = state.readName(ofUser: given)
+                return .user(state.outsiders.hide(name, from: reader.map(Reader.member)) ? given.plain : name)
             case .topic(let given):
                 let name = state.topicRules.readName(ofTopic: given)
                 let key = TopicTable.key(name)

@@ -66,7 +66,8 @@ extension TimelineService {
             switch part.condition {
             case .from(let name), .to(let name):
                 if name.key == "me" { return reader == nil ? BlogError.signedOut.phrase : nil }
-                return state.account(state.readName(ofUser: name)) == nil ? Phrase("There is no account \(name).") : nil
+                return state.account(state.readName(ofUser: name), for: reader) == nil
+                    ? Phrase("There is no account \(name).") : nil
             case .library: return reader == nil ? BlogError.signedOut.phrase : nil
             case .topic(let name):
                 let topic = state.topicLists.topic(named: state.topicRules.readName(ofTopic: name), for: reader)

@@ -133,7 +133,12 @@ extension FederationHTTP {
         guard !name.isRemote, FeedKind.split(name.text) == nil else { return nil }
         return try await document(context, withPosts: false) { site in
             // Other instances must be able to confirm a suspension.
-            let account = try account(named: name, evenIfSuspended: true)
+            let account = try await account(named: name, evenIfSuspended: true)
+            if microblog.access.current != .open, microblog.federation.exposure(of: account.name) == .profile {
+                await microblog.log.attempt(to: "record a fetched profile") {
+                    try await microblog.federation.introduce(account.name)
+                }
+            }
             return Self.response(
                 try await SiteDocuments(microblog: microblog, site: site).person(account).json(at: site))
         }
@@ -161,7 +166,7 @@ extension FederationHTTP {
     private func featured(_ context: RequestContext) async throws -> Response {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site)
-        let name = try account(named: AccountName(context.parameter("user"))).name
+        let name = try await account(named: AccountName(context.parameter("user"))).name
         var notes: [JSON] = []
         for pinned in try await microblog.accounts.pinned(by: name, for: nil) {
             guard let status = try await microblog.outbox.publicPost(pinned.id, isSent: false) else { continue }
@@ -188,12 +193,16 @@ extension FederationHTTP {
         return Self.response(approval)
     }
 
-    /// - Throws: 404 if nobody has this name or the account is suspended; 410 if the account was deleted. After 410,
+    /// - Throws: 404 if nobody has this name, or the account is hidden or suspended; 410 if the account was deleted. After 410,
     ///   other instances forget the actor.
-    private func account(named name: AccountName, evenIfSuspended: Bool = false) throws -> Account {
-        if microblog.accounts.isDeleted(name) { throw APIError(.gone, "gone", "this account was deleted") }
+    private func account(named name: AccountName, evenIfSuspended: Bool = false) async throws -> Account {
+        let federation = microblog.federation
+        await federation.awaitIntroduction(of: name)
+        if microblog.accounts.isDeleted(name), federation.exposure(of: name) != .nothing {
+            throw APIError(.gone, "gone", "this account was deleted")
+        }
         guard let account = microblog.accounts.account(named: name), account.standing.isShown || evenIfSuspended,
-            !account.isStranger
+            !account.isStranger, federation.exposure(of: account.name) != .nothing
         else { throw Self.nothing }
         return account
     }
@@ -203,11 +212,11 @@ extension FederationHTTP {
     private func outbox(_ context: RequestContext) async throws -> Response {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site)
-        let name = try account(named: AccountName(context.parameter("user"))).name
+        let name = try await account(named: AccountName(context.parameter("user"))).name
         let outbox = site.outbox(of: name.text)
         let query = try context.query(allowing: "page", "before")
         guard query["page"] != nil else {
-            let count = microblog.accounts.counts(of: name).posts
+            let count = microblog.accounts.counts(of: name, isForOutsider: true).posts
             return Self.response(OutgoingCollection.json(outbox, count: count, first: "\(outbox)?page=1"))
         }
         let before = query["before"].flatMap { TupleID($0) }
@@ -240,7 +249,7 @@ extension FederationHTTP {
     private func followersAtCaller(_ context: RequestContext) async throws -> Response {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site, isRequired: true)
-        let name = try account(named: AccountName(context.parameter("user"))).name
+        let name = try await account(named: AccountName(context.parameter("user"))).name
         // The caller ends each follow that the list lacks.
         try await microblog.view.catchUp(.linearizable)
         let ids = microblog.federation.followers(of: name, at: context.signingHost).sorted()
@@ -254,8 +263,8 @@ extension FederationHTTP {
     ) async throws -> Response {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site)
-        let name = try account(named: AccountName(context.parameter("user"))).name
-        let count = number(microblog.accounts.counts(of: name))
+        let name = try await account(named: AccountName(context.parameter("user"))).name
+        let count = number(microblog.accounts.counts(of: name, isForOutsider: true))
         return Self.response(OutgoingCollection.json(id(name.text, site), count: count))
     }
 

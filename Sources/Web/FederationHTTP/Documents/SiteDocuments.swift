@@ -24,6 +24,8 @@ struct SiteDocuments: Sendable {
 
     func person(_ account: Account) async throws -> OutgoingPerson {
         var person = OutgoingPerson(name: account.name.text, key: try await publicKey())
+        var account = account
+        if federation.exposure(of: account.name) != .profile { account.profile = Profile() }
         let (profile, preferences) = (account.shownProfile, microblog.accounts.preferences(of: account.name))
         let texts = [profile.note] + profile.fields.map(\.value)
         let people = texts.flatMap(microblog.accounts.people(mentionedIn:))
@@ -42,7 +44,7 @@ struct SiteDocuments: Sendable {
         person.isBot = profile.isBot
         person.isDiscoverable = preferences.isDiscoverable
         person.isIndexable = preferences.isIndexable
-        person.approvesFollowers = preferences.approvesFollowers
+        person.approvesFollowers = preferences.approvesFollowers || microblog.access.current != .open
         person.isSuspended = account.standing == .suspended
         person.aliases = federation.aliases(of: account.name.text)
         person.successor = federation.successorID(of: account.name)
@@ -168,7 +170,9 @@ struct SiteDocuments: Sendable {
 
     /// - Returns: nil if there is nothing to send any more.
     func bytes(of entry: OutboxEntry) async throws -> [UInt8]? {
-        guard let activity = try await activity(for: entry) else { return nil }
+        guard let activity = try await activity(for: entry), try await federation.introduceSender(of: entry) else {
+            return nil
+        }
         return activity.bytes(at: site, signedWith: try await signingKey())
     }
 

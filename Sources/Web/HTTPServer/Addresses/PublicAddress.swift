@@ -8,6 +8,8 @@ package struct PublicAddress: Equatable, Sendable, CustomStringConvertible {
     package let description: String
     /// Whether the host is neither an IP address nor `localhost`.
     package let isDomain: Bool
+    /// Whether only this machine can use the address.
+    package let isLoopback: Bool
     package let port: Int
 
     /// Nil unless the text is a scheme, a host and an optional port.
@@ -23,6 +25,7 @@ package struct PublicAddress: Equatable, Sendable, CustomStringConvertible {
         host = (name.contains(":") ? "[\(name)]" : name) + (port == defaultPort ? "" : ":\(port)")
         description = scheme + host
         isDomain = authority.isDomain
+        isLoopback = authority.isLoopback
     }
 
     /// Whether a browser that was given this address sends this `Host` header.

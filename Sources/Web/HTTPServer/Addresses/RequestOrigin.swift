@@ -15,6 +15,8 @@ package struct RequestOrigin: Sendable {
     package var isSecure: Bool
     /// The client's address; nil for a socket without one.
     package var client: IPAddress?
+    /// Whether the connection comes from loopback, and the settings name no proxy there. Ask `RequestContext.isLocal`.
+    package var isFromThisMachine = false
 
     /// The beginning of all our links, such as `https://starling.example`.
     package var baseURL: String { publicAddress?.description ?? "http\(isSecure ? "s" : "")://\(host)" }
@@ -41,6 +43,8 @@ package struct OriginResolver: Sendable {
     /// Returns all public addresses that the site has or had.
     package var knownAddresses: @Sendable () -> [PublicAddress]
     package var accountDomain: @Sendable () -> String?
+    /// Whether the public address can lead to this server only through a proxy, which need not add any header.
+    package var isBehindProxy = false
 
     package init(
         publicAddress: PublicAddress? = nil, proxies: TrustedProxies = TrustedProxies(), hasCertificate: Bool = false,
@@ -70,6 +74,7 @@ package struct OriginResolver: Sendable {
         return RequestOrigin(
             publicAddress: publicAddress, knownAddresses: knownAddresses, accountDomain: accountDomain,
             called: request.authority,
-            isSecure: hasCertificate || isSecure, client: step.client)
+            isSecure: hasCertificate || isSecure, client: step.client,
+            isFromThisMachine: !isBehindProxy && peer.map { $0.isLoopback && !proxies.trust($0) } ?? false)
     }
 }

@@ -15,7 +15,7 @@ package final class GatewayResponder: Sendable {
     package let logger: Logger
     package let originResolver: OriginResolver
     /// Throws if a request must not reach any handler.
-    package let entrance: @Sendable (HTTPRequest) async throws -> Void
+    package let entrance: @Sendable (RequestContext) async throws -> Void
     /// Identifies callers, and throws if they have sent too many requests. If nil, nobody is counted.
     package let admission: (@Sendable (RequestContext) async throws -> Caller)?
     /// Limits the log lines about refused requests. If nil, there is no limit.
@@ -34,7 +34,7 @@ package final class GatewayResponder: Sendable {
         logger: Logger, originResolver: OriginResolver = OriginResolver(),
         admission: (@Sendable (RequestContext) async throws -> Caller)? = nil, limits: RequestLimits? = nil,
         readThreads: ReadThreads? = nil, memory: RequestMemory = RequestMemory(),
-        entrance: @escaping @Sendable (HTTPRequest) async throws -> Void,
+        entrance: @escaping @Sendable (RequestContext) async throws -> Void,
         errorPage: @escaping @Sendable (APIError, RequestContext) async -> Response
     ) {
         self.routes = routes
@@ -74,7 +74,7 @@ package final class GatewayResponder: Sendable {
         var route = "none"
         var response: Response
         do {
-            if readsSite { try await entrance(request.head) }
+            if readsSite { try await entrance(context) }
             if request.method == .options, sharing != nil {
                 response = Self.permission(for: request)
             } else if let longRequests, Self.isLong(request.head) {

@@ -79,7 +79,7 @@ package struct HostNames: Sendable {
     }
 
     /// Whether this is a name that most programs on this machine use. This check is fast, and the others take longer.
-    private static func isUsual(_ called: String) -> Bool {
+    static func isUsual(_ called: String) -> Bool {
         let host = called.utf8.prefix { $0 != UInt8(ascii: ":") }
         return host.elementsEqual("127.0.0.1".utf8) || host.elementsEqual("localhost".utf8)
     }

@@ -43,14 +43,14 @@ struct AccountRoutes: APIArea {
             call.respond(
                 accounts: timelines.accounts(
                     followedBy: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
-                    for: call.reader
+                    for: call.member
                 ))
         }
         routes.on(.get, "/api/v1/accounts/:id/followers") { call in
             call.respond(
                 accounts: timelines.accounts(
                     following: try call.account().name, try call.parameters.page(default: 40, maximum: 80),
-                    for: call.reader)
+                    for: call.member)
             )
         }
         routes.on(.post, "/api/v1/reports", needs: "write:reports") { call, user in

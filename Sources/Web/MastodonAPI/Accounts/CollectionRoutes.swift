@@ -14,14 +14,14 @@ struct CollectionRoutes: APIArea {
         for version in ["v1", "v1_alpha"] {
             let path = "/api/\(version)/collections"
             routes.on(.get, "/api/\(version)/accounts/:id/collections") { call in
-                call.collections(relationships.collections(of: try call.account().name, for: call.reader))
+                call.collections(relationships.collections(of: try call.account().name, for: call.member))
             }
             routes.on(.get, "/api/\(version)/accounts/:id/in_collections", needs: "read:collections") { call, user in
                 guard try call.account().name == user.name else { throw APIError.notAllowed }
                 return call.collections(relationships.collections(with: user))
             }
             routes.on(.get, "\(path)/:id") { call in
-                let shown = try relationships.collection(try call.id(), for: call.reader)
+                let shown = try relationships.collection(try call.id(), for: call.member)
                 let people = [shown.owner] + shown.people.map(\.account).filter { $0.name != shown.owner.name }
                 return call.respond([
                     "accounts": .array(people.map(call.entities.account)),

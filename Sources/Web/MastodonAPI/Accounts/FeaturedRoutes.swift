@@ -40,7 +40,7 @@ struct FeaturedRoutes: APIArea {
     }
 
     private func endorsements(_ call: Call, of account: Account, _ page: StatusPage) -> Response {
-        call.respond(accounts: accounts.accounts(endorsedBy: account.name, page, for: call.reader))
+        call.respond(accounts: accounts.accounts(endorsedBy: account.name, page, for: call.member))
     }
 
     private func addFeaturedTags(to routes: inout APIRoutes) {

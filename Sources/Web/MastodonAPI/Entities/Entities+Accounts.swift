@@ -29,17 +29,13 @@ extension Entities {
 
     private func members(of account: Account) -> [UInt8] {
         let (texts, revision) = (sources.cache.wholeAccounts, sources.view.revision)
-        let shared = texts.text(of: account, at: hashedOrigin, revision: revision) { whole(account).writtenMembers }
-        guard hasSignedPictures(account) else { return shared }
+        let shared = texts.text(
+            of: account, at: hashedOrigin, for: isForOutsider ? AccountTexts.outsiders : .zero, revision: revision
+        ) { whole(account).writtenMembers }
+        guard sources.hasSignedPictures(account) else { return shared }
         return texts.text(of: account, at: hashedOrigin, for: signer?.session.id ?? .max, revision: revision) {
             JSON.object([.init(written: shared)]).adding(pictures(of: account)).writtenMembers
         }
-    }
-
-    /// Whether the addresses of the account's pictures differ for each session. The shared texts then leave them out.
-    private func hasSignedPictures(_ account: Account) -> Bool {
-        let profile = account.profile
-        return (profile.avatar != nil || profile.header != nil) && sources.access.isClosed
     }
 
     private func pictures(of account: Account) -> JSON {
@@ -49,11 +45,12 @@ extension Entities {
 
     /// - Parameter isSuccessor: whether this is the `moved` account of another one. Its own `moved` is left out, so that two accounts can name each other.
     private func whole(_ account: Account, isSuccessor: Bool = false) -> JSON {
-        let counts = sources.accounts.counts(of: account.name)
+        let counts = sources.accounts.counts(of: account.name, isForOutsider: isForOutsider)
         let source = EntityCache.AccountSource(
             account: account, people: people(namedBy: account.shownProfile),
             preferences: sources.accounts.preferences(of: account.name),
-            descriptions: sources.pictures.descriptions(ofProfile: account), isSigned: hasSignedPictures(account),
+            descriptions: sources.pictures.descriptions(ofProfile: account),
+            isSigned: sources.hasSignedPictures(account),
             emoji: sources.pictures.emoji(of: account))
         let written = sources.cache.accounts.text(about: account.id, at: hashedOrigin, of: source) {
             lasting(source).adding(source.isSigned ? [:] : unsigned.pictures(of: account)).writtenMembers
@@ -64,8 +61,10 @@ extension Entities {
             .init("last_status_at", .text(counts.lastPost.map { String(time($0).prefix(10)) })),
         ])
         if sources.federation.isLimited(account.name) { entity = entity.adding(["limited": true]) }
-        guard !isSuccessor, let successor = sources.federation.successor(of: account) else { return entity }
-        let pictures = hasSignedPictures(successor) ? unsigned.pictures(of: successor) : [:]
+        guard !isSuccessor, let successor = sources.federation.successor(of: account),
+            !isForOutsider || sources.accounts.isKnown(successor, to: nil)
+        else { return entity }
+        let pictures = sources.hasSignedPictures(successor) ? unsigned.pictures(of: successor) : [:]
         return entity.adding(["moved": whole(successor, isSuccessor: true).adding(pictures)])
     }
 

@@ -16,12 +16,15 @@ struct Entities: Sendable {
     var knowsBlur: Bool
     /// The `Accept-Language` header of the request.
     var languages: String
+    /// Whether a visitor gets the entities. `reader` does not tell, because members share some texts.
+    var isForOutsider: Bool
     let hashedOrigin: HashedOrigin
 
     init(
         sources: EntitySources, origin: String, reader: Reader? = nil, signer: SignedInUser? = nil,
-        knowsBlur: Bool = true, languages: String = ""
+        knowsBlur: Bool = true, languages: String = "", isForOutsider: Bool = false
     ) {
+        self.isForOutsider = isForOutsider
         self.signer = signer
         self.sources = sources
         self.origin = origin

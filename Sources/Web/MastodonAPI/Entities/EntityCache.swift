@@ -48,10 +48,13 @@ final class EntityCache: Sendable {
 
 /// The texts of accounts with their counts, which come from the index. Each is used only while the index has not changed since the text was begun.
 final class AccountTexts: Sendable {
+    /// Stands for the session in the texts of visitors, whose counts leave out hidden members.
+    static let outsiders = TupleID(1)
+
     private struct CacheKey: Hashable {
         var account: TupleID
         var origin: HashedOrigin
-        /// Zero for the text that all readers share.
+        /// Zero for the text that all members share.
         var session: TupleID
 
         func hash(into hasher: inout Hasher) { hasher.combine(account.rawValue ^ origin.hash &+ session.rawValue) }

@@ -11,4 +11,10 @@ final class EntitySources: ServiceUser {
         self.microblog = microblog
         cache = EntityCache(sizes: caches)
     }
+
+    /// Whether the addresses of the account's pictures differ for each session. The shared texts then leave them out.
+    func hasSignedPictures(_ account: Account) -> Bool {
+        let profile = account.profile
+        return (profile.avatar != nil || profile.header != nil) && !pictures.hasPublicProfile(account.name)
+    }
 }

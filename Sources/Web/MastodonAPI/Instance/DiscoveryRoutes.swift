@@ -75,16 +75,19 @@ struct DiscoveryRoutes: APIArea {
             return Self.description(
                 of: "\(site.host)@\(site.host)", aliases: [site.actor], [Self.actorLink(site.actor)])
         }
-        guard let name = Self.name(of: resource, context.origin, site),
-            let account = accounts.account(named: name),
-            account.standing.isShown || site != nil
+        let name = Self.name(of: resource, context.origin, site)
+        if site != nil, let name { await federation.awaitIntroduction(of: name) }
+        guard let name, let account = accounts.account(named: name), account.standing.isShown || site != nil,
+            case let exposure = federation.exposure(of: account.name), exposure != .nothing
         else { throw APIError(.notFound, "not-found", "there is nobody of that name here") }
         let entities = Entities(sources: sources, origin: context.origin.baseURL)
         let (page, id) = (entities.url(account), entities.origin + PagePath.id(ofPerson: account.name))
-        let links: [JSON] = [
-            ["rel": "http://webfinger.net/rel/profile-page", "type": "text/html", "href": .string(page)],
-            ["rel": "http://webfinger.net/rel/avatar", "href": .string(entities.avatar(of: account))],
+        var links: [JSON] = [
+            ["rel": "http://webfinger.net/rel/profile-page", "type": "text/html", "href": .string(page)]
         ]
+        if exposure == .profile {
+            links.append(["rel": "http://webfinger.net/rel/avatar", "href": .string(entities.avatar(of: account))])
+        }
         return Self.description(
             of: "\(account.name)@\(site?.accountDomain ?? context.origin.host)", aliases: [page, id],
             links + [site.map { Self.actorLink($0.person(account.name.text)) }].compactMap { $0 })

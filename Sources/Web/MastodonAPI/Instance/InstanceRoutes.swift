@@ -41,7 +41,7 @@ struct InstanceRoutes: APIArea {
             guard let (text, changed) = site.privacy else {
                 return call.respond([
                     "updated_at": .string(About.privacyDate),
-                    "content": .string(About.html(About.privacy(isClosed: access.isClosed)).markup),
+                    "content": .string(About.html(About.privacy(on: access.current)).markup),
                 ])
             }
             return call.respond([
@@ -109,7 +109,7 @@ struct InstanceRoutes: APIArea {
         let contact = site.current.contact
         let named = contact.hasPrefix("@") ? accounts.account(named: AccountName(contact)) : nil
         let account = named.flatMap { $0.standing == .active ? $0 : nil } ?? accounts.admins.first
-        return account.map { call.entities.account($0) } ?? .null
+        return call.known(account).map { call.entities.account($0) } ?? .null
     }
 
     // MARK: - The instance

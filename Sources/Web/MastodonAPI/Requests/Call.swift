@@ -21,7 +21,7 @@ final class Call: Sendable {
         entities = Entities(
             sources: sources, origin: context.origin.baseURL, reader: user?.reader, signer: user,
             knowsBlur: user?.knowsBlur ?? true,
-            languages: context.request.headers[.acceptLanguage] ?? "")
+            languages: context.request.headers[.acceptLanguage] ?? "", isForOutsider: user == nil)
     }
 
     /// The same request in another context.
@@ -29,6 +29,9 @@ final class Call: Sendable {
 
     /// The user as whom posts are read. An application without the right to do that sees only what everybody sees.
     var reader: Reader? { user.flatMap { $0.session.scopes.allow("read:statuses") ? $0.reader : nil } }
+
+    /// The user as whom people are looked up and listed. That needs no right to read posts.
+    var member: Reader? { user?.reader }
 
     /// - Throws: 401 if nobody is signed in, 422 if the application sends its own token, 403 if the user did not
     ///   give it this right.
@@ -53,13 +56,21 @@ final class Call: Sendable {
     }
 
     func account() throws -> Account {
-        guard let account = entities.sources.accounts.account(try id()) else { throw APIError.noRecord }
+        guard let account = account(try id()) else { throw APIError.noRecord }
         return account
+    }
+
+    /// Nil also if the site hides the account from the caller.
+    func account(_ id: TupleID) -> Account? { known(entities.sources.accounts.account(id)) }
+
+    /// The account, unless the site hides it from the caller.
+    func known(_ account: Account?) -> Account? {
+        account.flatMap { entities.sources.accounts.isKnown($0, to: member) ? $0 : nil }
     }
 
     /// The accounts that the request names, without those that do not exist.
     func accounts(_ name: String, upTo limit: Int) -> [Account] {
-        parameters.all(name).prefix(limit).compactMap { TupleID($0).flatMap(entities.sources.accounts.account) }
+        parameters.all(name).prefix(limit).compactMap { TupleID($0).flatMap { account($0) } }
     }
 
     /// Responds with JSON. Clients expect this of every route, also of `DELETE`.

@@ -21,7 +21,7 @@ struct AddressResolver: APIPart {
         guard call.offset == 0 else { return SearchResults() }
         switch address {
         case .person(let name):
-            guard let account = accounts.account(named: name) else {
+            guard let account = accounts.account(named: name, for: call.member) else {
                 // This site has a page for every remote user, too, even one that it does not know yet.
                 guard name.isRemote, call.parameters.flag("resolve") else { return SearchResults() }
                 return try await find(name.text, call, "read:search") ?? SearchResults()

@@ -26,7 +26,7 @@ struct SearchRoutes: APIArea {
         routes.on(.get, "/api/v1/accounts/lookup") { call in
             let text = try call.parameters.required("acct")
             let name = call.context.origin.localName(text) ?? AccountName(text).plain
-            var account = accounts.account(handle: name)
+            var account = call.known(accounts.account(handle: name))
             if account == nil { account = try await resolver.find(text, call, "read:accounts")?.accounts.first }
             guard let account else { throw APIError.noRecord }
             return call.respond(call.entities.account(account))
@@ -73,7 +73,7 @@ struct SearchRoutes: APIArea {
             var author: AccountName?
             if let id = try parameters.id("account_id") {
                 // An unknown account has written nothing.
-                guard let account = accounts.account(id) else { return results }
+                guard let account = call.account(id) else { return results }
                 author = account.name
             }
             let page = try parameters.page()
@@ -103,7 +103,7 @@ struct SearchRoutes: APIArea {
         // Apps look people up by name to take back a block, too.
         let found = timelines.accounts(
             like: name.text, isFollowed: call.parameters.flag("following"), withBlocked: true,
-            limit: limit + call.offset, for: call.reader)
+            limit: limit + call.offset, for: call.member)
         return Array(found.dropFirst(call.offset))
     }
 }

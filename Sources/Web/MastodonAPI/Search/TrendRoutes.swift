@@ -35,7 +35,7 @@ struct TrendRoutes: APIArea {
                 throw APIError.invalid("'order' is active or new, and not '\(name.prefix(32))'")
             }
             let limit = try call.parameters.page(default: 40, maximum: 80).limit
-            let found = timelines.directory(order, limit: limit, offset: call.offset, for: call.reader)
+            let found = timelines.directory(order, limit: limit, offset: call.offset, for: call.member)
             return call.respond(.array(found.map(call.entities.account)))
         }
         addSuggestions(to: &routes)

@@ -106,7 +106,7 @@ struct StatusRoutes: APIArea {
                 let status = try await timelines.status(try call.id(), for: call.reader)
                 let page = try call.parameters.page(default: 40, maximum: 80)
                 return call.respond(
-                    accounts: timelines.accounts(who: mark, status.original.id, page, for: call.reader))
+                    accounts: timelines.accounts(who: mark, status.original.id, page, for: call.member))
             }
         }
     }

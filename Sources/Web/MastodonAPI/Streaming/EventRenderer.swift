@@ -13,12 +13,14 @@ struct EventRenderer: Sendable {
         var mayQuote: Bool
         /// Nil if the event has no picture whose address names a session.
         var signer: SignedInUser?
+        var isForOutsider: Bool
 
         init(_ client: StreamClient, reader: Reader?, mayQuote: Bool = false, isSigned: Bool = true) {
             self.reader = reader
             origin = client.origin
             knowsBlur = client.knowsBlur
             self.mayQuote = mayQuote
+            isForOutsider = client.user == nil
             signer = isSigned ? client.user : nil
         }
 
@@ -44,12 +46,13 @@ struct EventRenderer: Sendable {
     func isSigned(_ status: Status) -> Bool {
         let post = status.original.post
         return post.attachments.contains(where: \.needsReader) || post.quote?.status.map(isSigned) ?? false
-            || sources.access.isClosed
+            || sources.hasSignedPictures(status.account) || sources.hasSignedPictures(status.original.account)
     }
 
     private func entities(_ view: View) -> Entities {
         Entities(
-            sources: sources, origin: view.origin, reader: view.reader, signer: view.signer, knowsBlur: view.knowsBlur
+            sources: sources, origin: view.origin, reader: view.reader, signer: view.signer, knowsBlur: view.knowsBlur,
+            isForOutsider: view.isForOutsider
         )
     }
 }

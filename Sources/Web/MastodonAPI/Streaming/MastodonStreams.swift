@@ -141,11 +141,13 @@ package final class MastodonStreams: StreamRecipient {
     private func tell(_ name: String, of id: TupleID, by author: AccountName) async {
         var pace = StreamDispatcher.Pace()
         var (sharing, personal) = (Listeners(), Listeners())
+        // Unless the site is open, visitors get other counts than members.
+        let isOpen = blog.ask { $0.access.current == .open }
         for (audience, listeners) in table.candidates(for: id, by: author, in: blog) {
             await pace.step()
             guard isShown(id, by: author, to: audience) || name == "status.update" && isMentioned(audience, in: id)
             else { continue }
-            if let reader = audience.reader, blog.ask({ $0.notifications.hasOwnView(of: id, reader) }) {
+            if audience.reader.map({ reader in blog.ask { $0.notifications.hasOwnView(of: id, reader) } }) ?? !isOpen {
                 personal[audience] = listeners
             } else {
                 sharing[audience] = listeners
@@ -153,7 +155,7 @@ package final class MastodonStreams: StreamRecipient {
         }
         mark(.post(id, name: name), personal) { _ in true }
         guard let first = sharing.keys.first else { return }
-        guard let status = await sharedStatus(id, as: first.reader) else {
+        guard let status = await sharedStatus(id, as: first.reader, isOpen: isOpen) else {
             return mark(.post(id, name: name), sharing) { _ in true }
         }
         var events: [View: StreamEvent] = [:]
@@ -175,8 +177,8 @@ package final class MastodonStreams: StreamRecipient {
 
     /// The post as all readers without a view of their own see it; nil if each of them must read it.
     /// - Parameter reader: one of these readers.
-    private func sharedStatus(_ id: TupleID, as reader: Reader?) async -> Status? {
-        if let status = await blog.status(id, for: nil) { return status }
+    private func sharedStatus(_ id: TupleID, as reader: Reader?, isOpen: Bool) async -> Status? {
+        if isOpen, let status = await blog.status(id, for: nil) { return status }
         guard let reader, let status = await blog.status(id, for: reader) else { return nil }
         // If the post is a reply, only some readers can see the parent post, so this status is not for everybody.
         // Members who cannot see the parent of a members-only reply have their own view.

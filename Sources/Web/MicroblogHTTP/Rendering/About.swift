@@ -1,5 +1,6 @@
 import HTMLTemplates
 import Localization
+import Microblog
 
 /// The text about this site, for its page `/about` and for apps: a description if the admins have written none, and facts that hold at every site.
 package enum About {
@@ -10,18 +11,29 @@ package enum About {
         say("Every server of the cluster keeps all posts. If yours stops, continue on another one.")
     }
 
-    package static func privacy(_ say: Language = About.english, isClosed: Bool = false) -> [String] {
+    private static func readers(on site: SiteAccess, _ say: Language) -> String {
+        switch site {
+        case .open:
+            say(
+                "Everybody can see your profile, who you follow, and your public posts. You choose who can read each post. The people who run the servers can read everything."
+            )
+        case .members:
+            say(
+                "Only members can see your profile, until you post in public or contact somebody on another instance. You choose who can read each post. The people who run the servers can read everything."
+            )
+        case .closed:
+            say(
+                "While this site is closed to visitors, only members can see your profile and your posts. The people who run the servers can read everything."
+            )
+        }
+    }
+
+    package static func privacy(_ say: Language = About.english, on site: SiteAccess) -> [String] {
         [
             say(
                 "This server stores your user name, your profile, your posts and pictures, who you follow, mute and block, and what you like and bookmark. It stores only a hash of your password, and an e-mail address only if you add one."
             ),
-            isClosed
-                ? say(
-                    "While this site is closed to visitors, only members can see your profile and your posts. The people who run the servers can read everything."
-                )
-                : say(
-                    "Everybody can see your profile, who you follow, and your public posts. You choose who can read each post. The people who run the servers can read everything."
-                ),
+            readers(on: site, say),
             say(
                 "If this site is connected to other instances, posts also go to those of your readers there. The people who run them can read these posts, and may keep them."
             ),
@@ -40,7 +52,7 @@ package enum About {
     }
 
     /// The date of the last change to the privacy text.
-    package static let privacyDate = "2026-12-23T00:00:00.000Z"
+    package static let privacyDate = "2027-01-10T00:00:00.000Z"
 
     /// The language for apps, which do not get texts in the reader's language.
     package static let english = Language(

@@ -8,12 +8,15 @@ package struct AnswerAddress: Hashable, Sendable {
     /// The URL with its whole query, however long, so that nobody gets the response of another address.
     private let url: String
     private let language: String
+    /// Such a page names the other servers.
+    private let isLocal: Bool
 
     /// - Parameter language: the response's language, if it exists in several.
     package init(_ context: RequestContext, language: String = "") {
         let uri = context.request.uri
         url = "\(context.origin.baseURL)\(uri.path)?\(uri.query ?? "")"
         self.language = language
+        isLocal = context.isLocal
     }
 
     fileprivate var byteCount: Int { url.utf8.count }

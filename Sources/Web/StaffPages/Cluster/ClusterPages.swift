@@ -18,7 +18,7 @@ struct ClusterPages: PageArea {
         }
         routes.on(.get, "/cluster/figures") { context in
             _ = try context.query()
-            let viewer = await viewers.anyViewer(context)
+            let viewer = try await viewers.insider(context)
             let frame = await frames.frame(viewer.say("Servers"), at: "/cluster/figures", viewer)
             var view = ClusterFiguresView(await cluster.snapshot(), frame, now: clock.now, viewer.say)
             view.showsQueues = viewer.user?.role == .admin || !viewer.hasAccounts
@@ -27,7 +27,7 @@ struct ClusterPages: PageArea {
     }
 
     func clusterPage(_ context: RequestContext, notice: String? = nil) async throws -> Response {
-        let viewer = await viewers.anyViewer(context)
+        let viewer = try await viewers.insider(context)
         let frame = await frames.frame(viewer.say("Servers"), at: "/cluster", viewer)
         let isAdmin = viewer.user?.role == .admin
         let isOperator = isAdmin || !viewer.hasAccounts

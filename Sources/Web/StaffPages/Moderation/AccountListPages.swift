@@ -83,7 +83,7 @@ struct AccountListPages: PageArea {
             tabs: adminTabs.tabs(.people, viewer), problem: outcome.problem, sought: text,
             before: before?.description ?? "",
             people: found.map { account in
-                let count = accounts.counts(of: account.name).posts
+                let count = accounts.counts(of: account.name, isForOutsider: false).posts
                 // Moderators and admins are suspended on their own page, so that a slip in this list cannot do it.
                 let isOrdinary = account.role == .user
                 return .init(

@@ -163,7 +163,7 @@ struct PersonPages: PageArea {
         }
         let (say, name) = (viewer.say, account.name)
         let (isSelf, isAdmin) = (name == user.name, user.role == .admin)
-        let counts = accounts.counts(of: name)
+        let counts = accounts.counts(of: name, isForOutsider: false)
         let since = say.date(clock.time(of: account.id))
         let isLocal = account.remote == nil
         let membership = isLocal ? [account.role.label(say), say("here since \(since)")] : []

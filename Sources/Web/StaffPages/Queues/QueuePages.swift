@@ -111,7 +111,6 @@ struct QueuePages: PageArea {
         let view = QueuesView(
             frame: await frames.frame(viewer.say("Queues"), at: AdminPage.queues.rawValue, viewer),
             tabs: adminTabs.tabs(.queues, viewer), isAdmin: user != nil,
-            admitsMembers: user == nil ? false : try await programAccess.admitsMembers(),
             queues: queues, hasQueues: !queues.isEmpty)
         return .page(view, template: "queues")
     }

@@ -8,8 +8,6 @@ struct QueuesView: FramedView {
     var frame: Frame
     var tabs: [PageTab]
     var isAdmin: Bool
-    /// Whether members can use the programs' queues and locks.
-    var admitsMembers: Bool
     var queues: [QueueCounts]
     var hasQueues: Bool
 }

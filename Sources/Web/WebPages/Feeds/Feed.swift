@@ -161,7 +161,7 @@ struct FeedRoutes: PageArea {
         let page = StatusPage(limit: GatewayLimits.postsPerPage)
         let selection = tab.selection(of: timeline, inFeed: true) ?? timeline.selection
         let posts = try await timelines.statuses(selection, page, for: nil).statuses
-        guard try await !accounts.isNobody(timeline, hasPosts: !posts.isEmpty) else {
+        guard try await !accounts.isNobody(timeline, hasPosts: !posts.isEmpty, for: nil) else {
             throw APIError(.notFound, "not-found", "there is nobody of that name")
         }
         let part = tab == .posts ? "" : ": \(tab.label(Languages.english))"

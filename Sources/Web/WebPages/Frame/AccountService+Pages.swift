@@ -6,8 +6,8 @@ import MicroblogHTTP
 
 extension AccountService {
     /// The person whom the address names.
-    func addressedAccount(_ context: RequestContext) throws(APIError) -> Account {
-        guard let account = account(named: AccountName(context.parameter("user"))) else {
+    func addressedAccount(_ context: RequestContext, for reader: Reader?) throws(APIError) -> Account {
+        guard let account = account(named: AccountName(context.parameter("user")), for: reader) else {
             throw APIError(.notFound, "not-found", "there is nobody of that name")
         }
         return account
@@ -15,13 +15,13 @@ extension AccountService {
 
     /// Whether the timeline's person does not exist. Deleted accounts count as such. Without accounts, anybody may
     /// write under any name.
-    func isNobody(_ timeline: Timeline, hasPosts: Bool) async throws -> Bool {
+    func isNobody(_ timeline: Timeline, hasPosts: Bool, for reader: Reader?) async throws -> Bool {
         guard case .user = timeline, !hasPosts else { return false }
-        return try await hasAccounts() && !isSomebody(timeline)
+        return try await hasAccounts() && !isSomebody(timeline, for: reader)
     }
 
-    func isSomebody(_ timeline: Timeline) -> Bool {
-        if case .user(let name) = timeline { account(named: name) != nil } else { false }
+    func isSomebody(_ timeline: Timeline, for reader: Reader?) -> Bool {
+        if case .user(let name) = timeline { account(named: name, for: reader) != nil } else { false }
     }
 
     func renderer(of text: String) -> TextHTML { TextHTML(people: people(mentionedIn: text)) }

@@ -64,7 +64,7 @@ package struct ErrorPages: PagePart {
         if isForm { paragraphs.append(say("Reload this page to send your form again.")) }
         let address = WayBack.own(context.path + (context.request.uri.query.map { "?\($0)" } ?? ""))
         var frame = await frames.frame(heading, at: isForm ? "/" : address, viewer)
-        (frame.banner, frame.showsServers) = (nil, true)
+        (frame.banner, frame.showsServers) = (nil, viewer.seesServers)
         let view = ErrorView(
             frame: frame, status: 503, heading: heading, paragraphs: paragraphs, retry: isForm ? nil : address)
         return .page(view, template: "error", status: .serviceUnavailable)

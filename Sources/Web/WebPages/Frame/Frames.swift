@@ -16,7 +16,7 @@ package struct Frames: PagePart {
         _ title: String, at path: String, _ viewer: Viewer, place: Frame.Place? = nil, banner: String? = nil
     ) async -> Frame {
         let (status, say) = (await cluster.snapshot(), viewer.say)
-        var others = status.members.filter { $0.name != status.server }.compactMap { member in
+        var others = status.members.filter { viewer.seesServers && $0.name != status.server }.compactMap { member in
             status.address(of: member).map {
                 Frame.Other(name: member.name, url: $0 + path, isReachable: member.isReachable)
             }
@@ -46,7 +46,8 @@ package struct Frames: PagePart {
         frame.scheme = viewer.preferences.scheme?.rawValue
         let isFirstPage = place == .everyone && path == "/"
         frame.isInner = viewer.user != nil && !isFirstPage && !tabs.main.contains { $0.isCurrent && $0.url == path }
-        frame.showsServers = !viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true
+        frame.showsServers =
+            viewer.seesServers && (!viewer.hasAccounts || viewer.user.map { $0.role == .admin } ?? true)
         if frame.hasSettingsStyle { frame.guide = await guide.view(at: path, viewer) }
         frame.announcements = announcementViews.announcements(
             for: viewer, onTimeline: place == .home || place == .everyone)

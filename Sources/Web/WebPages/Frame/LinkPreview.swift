@@ -21,10 +21,11 @@ struct LinkPreview: Encodable, Sendable {
 
 extension LinkPreview {
     /// The preview of a list of posts.
+    /// - Parameter account: the timeline's person, if the viewer may know them.
     /// - Parameter origin: the beginning of this site's addresses.
     /// - Parameter description: the site's description.
     init(
-        _ timeline: Timeline, _ words: (path: String, title: String), _ site: SiteService, _ accounts: AccountService,
+        _ timeline: Timeline, _ words: (path: String, title: String), _ site: SiteService, _ account: Account?,
         _ origin: String,
         description: String, _ say: Language
     ) {
@@ -37,8 +38,8 @@ extension LinkPreview {
         switch timeline {
         case .everyone: return
         case .topic: title = say("\(words.title) at \(siteName)")
-        case .user(let name):
-            guard let account = accounts.account(named: name) else { return }
+        case .user:
+            guard let account else { return }
             title = "\(account.plainName) (@\(account.handle))"
             let note = account.shownProfile.note
             if !note.isEmpty { self.description = note.clipped(to: 200) }

@@ -23,7 +23,7 @@ package struct Viewer: Sendable {
     package var postLength = Site.postLengths.lowerBound
     /// Whether this site exchanges posts with other instances.
     package var isFederated = false
-    /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
+    /// Whether the viewer approves each follower.
     var approvesFollowers = false
     var preferences = Preferences()
     /// Translates texts into the viewer's language: `say("Reply")`.
@@ -34,6 +34,8 @@ package struct Viewer: Sendable {
     var renewedCookie: String?
     /// The form that the viewer sent, for the page that says why it was refused.
     var sent: SentForm?
+    /// Whether the viewer may see the servers' addresses and problems: see `Insiders`.
+    package var seesServers = false
 
     /// Somebody who is not signed in, on a site with accounts.
     package static func visitor(_ say: Language) -> Viewer { Viewer(hasAccounts: true, say: say) }

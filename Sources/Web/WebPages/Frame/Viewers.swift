@@ -10,6 +10,16 @@ package struct Viewers: PagePart {
     package let parts: PageParts
 
     package func viewer(_ context: RequestContext) async throws -> Viewer {
+        withServers(try await identified(context), context)
+    }
+
+    private func withServers(_ viewer: Viewer, _ context: RequestContext) -> Viewer {
+        var viewer = viewer
+        viewer.seesServers = viewer.user != nil || parts.insiders.includeAnonymous(context)
+        return viewer
+    }
+
+    private func identified(_ context: RequestContext) async throws -> Viewer {
         let say = context.language
         let hasAccounts = try await accounts.hasAccounts()
         guard hasAccounts || webSessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
@@ -78,10 +88,19 @@ package struct Viewers: PagePart {
 
     /// Returns a signed-out viewer if the cluster cannot say who it is, because these pages must work even then.
     package func anyViewer(_ context: RequestContext) async -> Viewer {
-        guard blogView.isServing else {
-            return Viewer(hasAccounts: accounts.isKnownToHaveAccounts, say: context.language)
+        if blogView.isServing, let viewer = try? await viewer(context) { return viewer }
+        return withServers(Viewer(hasAccounts: accounts.isKnownToHaveAccounts, say: context.language), context)
+    }
+
+    /// The viewer of a page about the servers.
+    /// - Throws: a redirect to the sign-in page for an outsider.
+    package func insider(_ context: RequestContext) async throws -> Viewer {
+        var viewer = await anyViewer(context)
+        if !viewer.seesServers { viewer.seesServers = try await parts.insiders.include(context) }
+        guard viewer.seesServers else {
+            throw ResponseInstead(.redirect("/login?back=\(PercentCoding.encode(context.path))"))
         }
-        return (try? await viewer(context)) ?? Viewer(hasAccounts: false, say: context.language)
+        return viewer
     }
 
     private var isFederated: Bool { federation.setting?.state == .on }

@@ -34,7 +34,9 @@ struct CollectionEditingPages: PageArea {
         }
         routes.on(.post, "/collections/:id/people/:user") { context in
             try await forms.pressed(context) { user, form, say in
-                let (shown, account) = (try ownCollection(context, user), try accounts.addressedAccount(context))
+                let (shown, account) = (
+                    try ownCollection(context, user), try accounts.addressedAccount(context, for: user.reader)
+                )
                 let (name, title) = ("@\(account.handle)", shown.collection.name)
                 guard form.flag("set") else {
                     if let entry = shown.people.first(where: { $0.account.name == account.name }) {

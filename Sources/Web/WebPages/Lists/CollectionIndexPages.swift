@@ -55,7 +55,8 @@ struct CollectionIndexPages: PageArea {
 
     private func collectionsOfPerson(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
-        let (viewer, account) = (try await viewers.viewer(context), try accounts.addressedAccount(context))
+        let viewer = try await viewers.viewer(context)
+        let account = try accounts.addressedAccount(context, for: viewer.user?.reader)
         let (say, name) = (viewer.say, account.plainName)
         let person = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
         let found = relationships.collections(of: account.name, for: viewer.user?.reader)

@@ -26,7 +26,9 @@ struct ListMemberPages: PageArea {
         }
         routes.on(.post, "/lists/:id/people/:user") { context in
             try await forms.pressed(context) { user, form, say in
-                let (id, account) = (try ListPages.listID(context), try accounts.addressedAccount(context))
+                let (id, account) = (
+                    try ListPages.listID(context), try accounts.addressedAccount(context, for: user.reader)
+                )
                 let list = try relationships.list(id, of: user.name)
                 try await put(account, on: list, form.flag("set"), as: user)
                 let (name, title) = ("@\(account.handle)", list.title)
@@ -111,7 +113,7 @@ struct ListMemberPages: PageArea {
     private func listsOfPerson(
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
-        let (account, say) = (try accounts.addressedAccount(context), viewer.say)
+        let (account, say) = (try accounts.addressedAccount(context, for: user.reader), viewer.say)
         let (name, path) = (account.plainName, "\(PagePath.id(ofPerson: account.name))/lists")
         let known = Set(relationships.lists(of: user.name, with: account.name).map(\.id))
         let isFollowed =

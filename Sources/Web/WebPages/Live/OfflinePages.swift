@@ -22,7 +22,8 @@ struct OfflinePages: PageArea {
         routes.on(.get, "/offline") { context in
             _ = try context.query()
             // Show the page as to visitors, because the next person at this browser may see it.
-            let viewer = Viewer(hasAccounts: try await accounts.hasAccounts(), say: context.language)
+            var viewer = Viewer(hasAccounts: try await accounts.hasAccounts(), say: context.language)
+            viewer.seesServers = try await parts.insiders.include(context)
             let heading = viewer.say("This server does not answer")
             return .page(OfflineView(frame: await frames.frame(heading, at: "/", viewer)), template: "offline")
         }

@@ -16,11 +16,11 @@ struct ReportingPages: PageArea {
 
     private func addReportPerson(to routes: inout Routes) {
         viewers.onPage(&routes, "/users/:user/report", needs: .user) { context, viewer, _ in
-            Response.form(await reportForm(about: try accounts.addressedAccount(context), viewer))
+            Response.form(await reportForm(about: try accounts.addressedAccount(context, for: viewer.user?.reader), viewer))
         }
         routes.on(.post, "/users/:user/report") { context in
             let (form, viewer, user) = try await forms.submitted(context)
-            let account = try accounts.addressedAccount(context)
+            let account = try accounts.addressedAccount(context, for: user.reader)
             do {
                 guard account.name != user.name else { throw BlogError(.invalid, "This is your own account.") }
                 _ = try await moderation.report(

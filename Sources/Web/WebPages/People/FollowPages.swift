@@ -27,7 +27,7 @@ struct FollowPages: PageArea {
         let before = try context.query(allowing: "before")["before"].flatMap(TupleID.init)
         let viewer = try await viewers.viewer(context)
         let (reader, say) = (viewer.user?.reader, viewer.say)
-        guard let account = accounts.account(named: AccountName(context.parameter("user"))),
+        guard let account = accounts.account(named: AccountName(context.parameter("user")), for: reader),
             let person = PagePath.person(account.name)
         else { throw APIError(.notFound, "not-found", "there is nobody of that name") }
         let path = person + kind.rawValue

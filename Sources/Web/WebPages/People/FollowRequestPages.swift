@@ -29,7 +29,7 @@ struct FollowRequestPages: PageArea {
         for (verb, isAccepted) in [("accept", true), ("refuse", false)] {
             routes.on(.post, "/users/:user/\(verb)") { context in
                 let (form, viewer, user) = try await forms.submitted(context)
-                let (name, say) = (try accounts.addressedAccount(context).name, viewer.say)
+                let (name, say) = (try accounts.addressedAccount(context, for: user.reader).name, viewer.say)
                 try await answer(requestBy: name, isAccepted: isAccepted, as: user)
                 let notice = FlashMessage(
                     isAccepted ? say("\("@\(name)") follows you now.") : say("\("@\(name)") does not follow you."))
@@ -37,7 +37,7 @@ struct FollowRequestPages: PageArea {
             }
             routes.on(.post, "/notifications/people/:user/\(verb)") { context in
                 let (form, _, user) = try await forms.submitted(context)
-                let account = try accounts.addressedAccount(context)
+                let account = try accounts.addressedAccount(context, for: user.reader)
                 try await notifications.answerRequests(of: [account.id], isHeard: isAccepted, as: user)
                 return .redirect(WayBack.own(form["back"]))
             }

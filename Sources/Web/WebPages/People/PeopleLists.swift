@@ -17,7 +17,7 @@ struct PeopleLists: PagePart {
             PageTab(url: person + $0.rawValue, label: $0.label(say), isCurrent: person + $0.rawValue == path)
         }
         guard viewer.user?.name == name else { return tabs }
-        if viewer.approvesFollowers {
+        if viewer.approvesFollowers || relationships.requestCount(to: name) > 0 {
             let requests = PagePath.followRequests
             tabs.append(.init(url: requests, label: say("Follow requests"), isCurrent: requests == path))
         }

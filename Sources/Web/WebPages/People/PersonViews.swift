@@ -98,8 +98,10 @@ struct PersonViews: PagePart {
 
     /// Returns nil if there is no such account.
     func person(_ name: AccountName, _ tab: PersonTab?, back: String, _ viewer: Viewer) -> PersonView? {
-        guard let account = accounts.account(named: name), account.name == name else { return nil }
-        let counts = accounts.counts(of: name)
+        guard let account = accounts.account(named: name, for: viewer.user?.reader), account.name == name else {
+            return nil
+        }
+        let counts = accounts.counts(of: name, isForOutsider: viewer.user == nil)
         let say = viewer.say
         let page = remoteUsers.withHandle(.user(name)).path ?? PagePath.id(ofPerson: name)
         let isSuspended = account.standing == .suspended

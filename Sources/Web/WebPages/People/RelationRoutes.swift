@@ -12,7 +12,7 @@ struct RelationRoutes: PageArea {
     func addRoutes(to routes: inout Routes) {
         routes.on(.post, "/users/:user/follow") { context in
             try await forms.pressed(context) { user, form, say in
-                let (account, isSet) = (try accounts.addressedAccount(context), form.flag("set"))
+                let (account, isSet) = (try accounts.addressedAccount(context, for: user.reader), form.flag("set"))
                 let name = "@\(account.handle)"
                 let wasFollowed = relationships.relationship(of: user.name, to: account.name).isFollowing
                 try await relationships.relate(account.name, .follow, isSet, as: user)
@@ -68,7 +68,7 @@ struct RelationRoutes: PageArea {
     ) {
         routes.on(.post, "/users/:user/\(path)") { context in
             try await forms.pressed(context) { user, form, say in
-                let name = try accounts.addressedAccount(context).name
+                let name = try accounts.addressedAccount(context, for: user.reader).name
                 var options = relationships.followOptions(of: user.name, about: name)
                 change(&options, form.flag("set"))
                 try await relationships.setFollowOptions(options, about: name, as: user)
@@ -120,7 +120,7 @@ struct RelationRoutes: PageArea {
         let form = try await Parameters.read(context)
         let posts = (form["posts"] ?? "").split(separator: "-").compactMap { TupleID($0) }
         return try await forms.pressed(context, form, at: posts.last.map { "post-\($0)" }) { user, form, say in
-            var notice = try await body(user, try accounts.addressedAccount(context), form, say)
+            var notice = try await body(user, try accounts.addressedAccount(context, for: user.reader), form, say)
             // Undo leads back to the post.
             let former = posts.reversed().map(String.init)
             notice.undo?.fields += [

@@ -58,7 +58,7 @@ struct AudienceChoice: Equatable, Sendable {
 
     func label(_ say: Language) -> String { say(audience.label) }
 
-    /// The form's options, with this one chosen.
+    /// The form's options, with this one chosen. *Followers only* protects nothing while anybody can follow, so it is not offered then.
     /// - Parameters:
     ///   - isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
     ///   - staysHere: whether it replies to or quotes a members-only post.
@@ -67,7 +67,8 @@ struct AudienceChoice: Equatable, Sendable {
         let chosen = AudienceChoice(audience.keptOnSite(if: staysHere))
         var all: [Audience] = staysHere ? [] : [.public()]
         if chosen.audience.isForAllMembers || viewer.hasAccounts { all.append(.members()) }
-        all = isPrivate ? [.people()] : all + [.followers(), .people()]
+        if viewer.approvesFollowers || audience.visibility == .private { all.append(.followers()) }
+        all = isPrivate ? [.people()] : all + [.people()]
         return all.map { AudienceChoice($0) }.map {
             let isChosen = $0.value == chosen.value
             return Option(

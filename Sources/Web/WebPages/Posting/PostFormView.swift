@@ -112,7 +112,7 @@ package struct PostFormView: Encodable, Sendable {
     let pictureLimit = "\(PictureFile.byteLimit >> 20) MB"
     let pdfMegabytes = PDFFiles.byteLimit >> 20
     var topicNames: [String] = []
-    /// Whether posts for followers stay on this instance, because the author does not approve followers.
+    /// Whether anybody on another instance can follow the author without approval.
     private(set) var hasOpenFollowers: Bool
     /// Whether the form says that direct posts can go to other instances.
     var sendsDirectPosts: Bool
@@ -133,7 +133,8 @@ package struct PostFormView: Encodable, Sendable {
         attachmentTypes = types + ",application/pdf"
         pictureFormats = viewer.pictureFormats
         takesVideo = types != viewer.pictureTypes
-        hasOpenFollowers = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
+        hasOpenFollowers =
+            viewer.isFederated && viewer.user != nil && viewer.access == .open && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         messageLimit = viewer.postLength
         replyPolicies = QuotePolicy.everybody.replyChoices(viewer.say)
@@ -231,7 +232,7 @@ extension QuotePolicy {
 extension Visibility {
     /// The options of a user's default. The site decides whether the first two are public.
     static func choices(chosen: Visibility, _ viewer: Viewer) -> [Choice] {
-        allCases.map {
+        allCases.filter { $0 != .private || $0 == chosen || viewer.approvesFollowers }.map {
             let label = AudienceChoice(usual: $0, viewer).label(viewer.say)
             let detail = $0 == .unlisted ? " · " + viewer.say("Unlisted") : ""
             return .init(value: $0.rawValue, label: label + detail, isChosen: $0 == chosen)

@@ -148,7 +148,7 @@ struct PostingRoutes: PageArea {
         }
         // Without accounts, a form that names its author is posted under that name, also in a demo.
         let isNamed = !viewer.hasAccounts && form["user"] != nil
-        return (form, isNamed ? Viewer(hasAccounts: false, say: viewer.say) : viewer)
+        return (form, isNamed ? Viewer(hasAccounts: false, say: viewer.say, seesServers: viewer.seesServers) : viewer)
     }
 
     /// Returns the signed-in user, if the form was made for their session.

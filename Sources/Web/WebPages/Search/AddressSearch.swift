@@ -46,7 +46,8 @@ struct AddressSearch: PagePart {
     /// The page to which a URL of this site leads; nil if there is no such page for this reader.
     private func ownPage(at address: String, _ origin: RequestOrigin, _ viewer: Viewer) async throws -> String? {
         switch PagePath.target(ofCopied: address, origin: origin) {
-        case .person(let name)?: accounts.account(named: name).flatMap { PagePath.person($0.name) }
+        case .person(let name)?:
+            accounts.account(named: name, for: viewer.user?.reader).flatMap { PagePath.person($0.name) }
         case .topic(let name)?: PagePath.topic(name)
         case .post(let id)?:
             try await timelines.statuses([id], for: viewer.user?.reader).first.map(PagePath.status)

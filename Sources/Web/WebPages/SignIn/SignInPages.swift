@@ -79,7 +79,7 @@ struct SignInPages: PageArea {
         var field = FormPage.Field(
             name: "access", label: say("Who is this site for?"),
             hint: say(
-                "New posts are for members. On an open site, they are for anyone on the Internet. A closed site hides even its profiles. You can change this later."
+                "Only members see profiles and new posts. On an open site, anyone on the Internet does. On a closed site, nobody can post in public. You can change this later."
             ))
         field.choices = all.map { Choice(value: $0.rawValue, label: $0.label(say), isChosen: $0 == .members) }
         return field
@@ -123,7 +123,7 @@ struct SignInPages: PageArea {
         let entered = try await Parameters.read(context)
         let (password, secret) = (entered["password"] ?? "", entered["secret"] ?? "")
         let name = AccountName(entered["name"] ?? "")
-        guard let access = SiteAccess(rawValue: entered["access"] ?? SiteAccess.open.rawValue) else {
+        guard let access = SiteAccess(rawValue: entered["access"] ?? SiteAccess.members.rawValue) else {
             throw APIError.malformed("'access' is one of \(SiteAccess.allCases.map(\.rawValue))")
         }
         let form = await setUpForm(try await viewers.viewer(context, sending: entered), secret: secret)

@@ -23,7 +23,7 @@ struct SignUpPages: PageArea {
             var form = try await visitorForm(viewer, context, code: code, back: WayBack.own(query["back"]))
             // People send invitations in chats, which show a preview.
             form.frame.preview = LinkPreview(
-                .everyone, (WayBack.address(context), form.heading), site, accounts, context.origin.baseURL,
+                .everyone, (WayBack.address(context), form.heading), site, nil, context.origin.baseURL,
                 description: await siteSummary.sentence(viewer.say), viewer.say)
             form.frame.isUnlisted = query["invitation"] != nil
             var response = Response.form(form)

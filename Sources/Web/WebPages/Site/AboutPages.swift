@@ -33,7 +33,9 @@ struct AboutPages: PageArea {
         let usual = await siteSummary.survivesFailure() ? [HTML(text: About.more(say))] : []
         var frame = await frames.frame(say("About"), at: "/about", viewer)
         frame.preview = LinkPreview(url: "\(context.origin.baseURL)/about", title: site.name, description: description)
-        let admins = viewer.user == nil && viewer.access == .closed ? [] : accounts.admins
+        let admins =
+            viewer.user == nil && viewer.access == .closed
+            ? [] : accounts.admins.filter { accounts.isKnown($0, to: viewer.user?.reader) }
         frame.preview?.show(self.site.look, context.origin.baseURL)
         let isMarkdown = site.isAboutMarkdown && !site.about.isEmpty
         frame.hasSettingsStyle = isMarkdown || self.site.privacy != nil
@@ -55,7 +57,7 @@ struct AboutPages: PageArea {
             },
             joining: viewer.user == nil ? rule.map { Self.joining($0, say) } : nil,
             signUp: viewer.user == nil && rule?.isPublic == true ? "/signup" : nil,
-            privacy: About.privacy(say, isClosed: viewer.access == .closed),
+            privacy: About.privacy(say, on: viewer.access),
             needsSignIn: viewer.user == nil && viewer.access == .closed)
         return .page(view, template: "about")
     }

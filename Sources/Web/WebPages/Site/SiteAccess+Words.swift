@@ -16,7 +16,7 @@ extension SiteAccess {
         case .open: say("Anyone on the Internet can read new posts, unless their authors choose “\(members)”.")
         case .members:
             say(
-                "New posts are for members, unless their authors choose “\(anyone)”. Visitors still see profiles and public posts."
+                "New posts are for members, unless their authors choose “\(anyone)”. Visitors see only public posts and their authors."
             )
         case .closed: say("Visitors see only the name, the rules and the sign-in. Federation must be off.")
         }

@@ -88,7 +88,9 @@ struct NewcomerSteps: PageArea {
         if user.account.profile.avatar == nil, !skipped.contains(.picture), !viewer.pictureTypes.isEmpty {
             view.pictureForm = .init(face: Avatar.url(of: user.account), types: viewer.pictureTypes)
         }
-        if !skipped.contains(.follows), accounts.counts(of: user.name).following < Self.enoughFollowed {
+        if !skipped.contains(.follows),
+            accounts.counts(of: user.name, isForOutsider: false).following < Self.enoughFollowed
+        {
             view.suggestions = peopleLists.suggestions(viewer, back: "/home#follow")
         }
         if viewer.isFederated { view.movingURL = SettingsPage.moving.rawValue }

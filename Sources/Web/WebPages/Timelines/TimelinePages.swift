@@ -108,12 +108,13 @@ struct TimelinePages: PageArea {
         let (reader, say) = (viewer.user?.reader, viewer.say)
         let timeline = timelines.timeline(timeline, for: reader?.name)
         // If the person has no account, the page has no tabs and shows all posts.
-        let tab = accounts.isSomebody(timeline) ? tab : nil
+        let tab = accounts.isSomebody(timeline, for: reader) ? tab : nil
         let selection = tab?.selection(of: timeline) ?? timeline.selection
         let page = try await TimelinePage(selection, wanted, timelines, reader)
         let back = WayBack.address(context)
         var words = TimelineTexts(
-            remoteUsers.withHandle(timeline), isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline),
+            remoteUsers.withHandle(timeline),
+            isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline, for: reader),
             site.current, say)
         if timeline == .everyone { words.path = viewer.latestPostsPath }
         if let tab, case .user(let name) = timeline {
@@ -124,13 +125,13 @@ struct TimelinePages: PageArea {
         var frame = await frames.frame(
             words.title, at: words.path, viewer, place: timeline == .everyone ? .everyone : nil,
             banner: banner)
+        let account: Account? =
+            if case .user(let name) = timeline { accounts.account(named: name, for: reader) } else { nil }
         frame.preview = LinkPreview(
-            timeline, (words.path, words.title), site, accounts, context.origin.baseURL,
+            timeline, (words.path, words.title), site, account, context.origin.baseURL,
             description: await siteSummary.sentence(say), say)
-        if case .user(let name) = timeline {
-            frame.isUnlisted =
-                !accounts.preferences(of: name).isIndexable
-                || accounts.account(named: name)?.standing == .suspended
+        if let account {
+            frame.isUnlisted = !accounts.preferences(of: account.name).isIndexable || account.standing == .suspended
         }
         var view = TimelineView(
             frame: frame, heading: words.heading, emptyText: words.emptyText, path: words.path, page: page, posts: [])
@@ -168,7 +169,9 @@ struct TimelinePages: PageArea {
         }
         view.posts += try await postLists.html(
             statuses, back: back, viewer, in: timeline.selection.place ?? .public)
-        return (view, try await accounts.isNobody(timeline, hasPosts: !page.statuses.isEmpty) ? .notFound : .ok)
+        return (
+            view, try await accounts.isNobody(timeline, hasPosts: !page.statuses.isEmpty, for: reader) ? .notFound : .ok
+        )
     }
 
     /// Reads the newest data. Without a majority, it reads this server's own data, which may be old.

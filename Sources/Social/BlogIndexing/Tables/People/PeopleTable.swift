@@ -123,6 +123,11 @@ package final class PeopleTable: IndexTable {
         stored.countClosedPosts(step, of: person)
     }
 
+    func countUnpublishedPosts(_ step: Int, of person: PersonID) {
+        rows[person.index].unpublishedPosts += step
+        stored.countUnpublishedPosts(step, of: person)
+    }
+
     // MARK: - Changing relationships and records
 
     /// Changes a follow here and in `FollowerTable`.

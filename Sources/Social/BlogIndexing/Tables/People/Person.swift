@@ -10,6 +10,8 @@ extension BlogIndex {
         package internal(set) var posts = StoredList.empty
         /// The number of `posts` that not everybody may read.
         package internal(set) var closedPosts = 0
+        /// The number of `posts` that were not written for visitors, whatever their topic is now.
+        var unpublishedPosts = 0
         package internal(set) var boosts = StoredList.empty
         /// Direct posts that this user wrote or received.
         package internal(set) var directs = StoredList.empty

@@ -25,6 +25,8 @@ package final class SiteSettings: IndexTable {
     @exclusivity(unchecked) package private(set) var providerVisits: [String: ProviderVisit] = [:]
     /// The records that wait for `AccessCleanUp`.
     @exclusivity(unchecked) package private(set) var unfinishedAccessEnds: Set<TupleID> = []
+    /// See `IntroducedMember`.
+    @exclusivity(unchecked) package private(set) var introduced: Set<AccountName> = []
 
     private static let undescribedSite = Site()
 
@@ -74,6 +76,8 @@ package final class SiteSettings: IndexTable {
             }
         } else if EndedAccess.layout.matches(fields) || TokenRevocation.layout.matches(fields) {
             if isPresent { unfinishedAccessEnds.insert(id) } else { unfinishedAccessEnds.remove(id) }
+        } else if let name = IntroducedMember.user(in: fields) {
+            if isPresent { introduced.insert(name) } else { introduced.remove(name) }
         } else if let bytes = ClusterSecret.layout.row(fields)?[.bytes].bytes {
             secrets.apply(bytes, id, isPresent: isPresent)
         } else if let (number, bytes) = SecretVersion.read(fields) {
