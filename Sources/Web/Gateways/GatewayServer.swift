@@ -262,7 +262,7 @@ package struct GatewayServer: Sendable {
     /// Why the site is closed; nil if it is open.
     /// - Throws: if this server cannot tell now.
     package func closure() async throws -> SiteCondition? {
-        // The level of a new cluster is lower than that of any release, and rises in a moment.
+        // A new cluster with an older founder begins below any release's level, which rises in a moment.
         if view == .upgrading, await cluster.snapshot().featureLevel ?? 0 >= FeatureLevels.released {
             return .upgrading
         }

@@ -68,15 +68,13 @@ struct MemberTests {
     @Test("A program that supports less than the cluster uses refuses to start, and names both levels")
     func olderProgram() async throws {
         try await withCluster(3) { cluster in
-            try await eventually("all have the newest level") {
-                cluster.running.allSatisfy { $0.status.featureLevel == Configuration.supportedFeatureLevel }
-            }
             let i = try await cluster.follower()
             try await cluster.stop(i)
             cluster.adjust(i) { $0.settings.raft.supportedFeatureLevel = 1 }
             let failure = await #expect(throws: StartFailure.self) { try await cluster.start(i) }
             let text = failure?.description ?? ""
             #expect(text.contains("feature level \(Configuration.supportedFeatureLevel), by the configuration at"))
+            #expect(text.contains("at log index 0,"), "the first configuration has the level")
             #expect(text.contains("supports levels up to 1: start this server with a newer program"))
             cluster.adjust(i, nil)
             try await cluster.start(i)

@@ -10,6 +10,24 @@ import TupleSpace
 struct UpgradeTests {
     private func level(_ cluster: TestCluster) -> [UInt32] { cluster.running.map(\.status.featureLevel) }
 
+    @Test("A new cluster has its level although a founder stops at once, and that founder can return")
+    func founderStops() async throws {
+        try await withCluster(3, starts: false) { cluster in
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                for i in 0..<3 { group.addTask { try await cluster.start(i) } }
+                try await group.waitForAll()
+            }
+            try await cluster.stop(2, handsOver: false)
+            try await expectFlow(cluster[0], cluster[1], 1)
+            try await cluster.leader()
+            #expect(level(cluster).allSatisfy { $0 == Configuration.supportedFeatureLevel })
+            try await cluster.start(2)
+            try await cluster.leader()
+            try await expectFlow(cluster[0], cluster[2], 2)
+            #expect(cluster.failures.isEmpty)
+        }
+    }
+
     @Test(
         "Old and new releases serve together, and the feature level rises when the last old one is gone"
     )

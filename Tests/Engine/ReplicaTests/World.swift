@@ -78,7 +78,7 @@ struct World {
 
     /// - Parameters:
     ///   - spares: servers without a configuration, which are down at first.
-    ///   - featureLevel: of the first configuration; a new cluster begins with 1.
+    ///   - featureLevel: of the first configuration; it is 1 if a founder runs a release before 0.7.0.
     init(
         _ count: Int, spares: Int = 0, featureLevel: UInt32 = Configuration.supportedFeatureLevel,
         _ change: (inout ReplicaSettings) -> Void = { _ in }

@@ -3,7 +3,8 @@ import Raft
 /// Lets the servers of a plan agree on their first configuration. This is a pure value; a shell sends, stores and keeps time.
 ///
 /// There are three steps, and each waits for **all** servers of the plan:
-/// 1. *Gather*: every server sends its node id, which is on its disk already. A server that knows all ids makes the configuration.
+/// 1. *Gather*: every server sends its node id, which is on its disk already, and the feature level that it supports. A server that knows all ids
+///    and levels makes the configuration, with the lowest level. So the cluster has its level even if a server dies before the first election.
 /// 2. *Hold*: each server stores that configuration for good, and says so.
 /// 3. *Finish*: a server that knows that all others hold the very same configuration may vote.
 ///
@@ -14,6 +15,9 @@ import Raft
 ///
 /// A crash at any point loses only messages that others repeat. A wipe does no harm if the others hear the new id before they know all ids. A later
 /// wipe never leads to two configurations, but ends the first start: the server is refused, and says what to do.
+///
+/// Releases before 0.7.0 state no level, and accept only a configuration at level 1. If one of them is in the plan, the newer servers never know all
+/// levels. They adopt the configuration that the older server makes, and the first leader raises its level.
 public struct FirstStart: Sendable {
     public enum Input: Sendable {
         /// The time, which never goes back. This is also the first input.
@@ -39,6 +43,7 @@ public struct FirstStart: Sendable {
         var node: NodeID
         var configuration: Configuration?
         var isFinished: Bool
+        var featureLevel: UInt32?
     }
 
     private enum Stage: Equatable, Sendable {
@@ -50,6 +55,7 @@ public struct FirstStart: Sendable {
 
     public let plan: ServerPlan
     public let node: NodeID
+    private let featureLevel: UInt32
     private let digest: UInt64
     private let interval: UInt64
     private var stage: Stage
@@ -60,10 +66,15 @@ public struct FirstStart: Sendable {
     /// - Parameters:
     ///   - node: this server's id, which is durable already.
     ///   - held: the configuration that an earlier `persist` stored, if any.
+    ///   - featureLevel: the highest level that this server supports.
     ///   - askEveryMilliseconds: the interval at which this server asks those that it still waits for.
-    public init(plan: ServerPlan, node: NodeID, held: Configuration?, askEveryMilliseconds: UInt64 = 200) {
+    public init(
+        plan: ServerPlan, node: NodeID, held: Configuration?,
+        featureLevel: UInt32 = Configuration.supportedFeatureLevel, askEveryMilliseconds: UInt64 = 200
+    ) {
         self.plan = plan
         self.node = node
+        self.featureLevel = featureLevel
         digest = plan.digest
         interval = askEveryMilliseconds
         stage = held.map(Stage.holding) ?? .gathering
@@ -96,7 +107,8 @@ public struct FirstStart: Sendable {
         var held: Configuration?
         if case .holding(let configuration) = stage { held = configuration }
         return FirstStartMessage(
-            name: plan.name, node: node, plan: digest, configuration: held, isFinished: false, asks: asks)
+            name: plan.name, node: node, plan: digest, configuration: held, isFinished: false, asks: asks,
+            featureLevel: held == nil ? featureLevel : nil)
     }
 
     private func askTheRest(_ effects: inout [Effect]) {
@@ -123,6 +135,7 @@ public struct FirstStart: Sendable {
                 message.isFinished || (views[position].map { $0.node == message.node && $0.isFinished } ?? false)
             views[position] = View(node: message.node, configuration: message.configuration, isFinished: finished)
         }
+        if let level = message.featureLevel { views[position]?.featureLevel = level }
         if case .gathering = stage, let configuration = message.configuration { store(configuration, &effects) }
         if message.asks { effects.append(.send(self.message(asks: false), to: message.name)) }
     }
@@ -145,18 +158,16 @@ public struct FirstStart: Sendable {
         }
     }
 
-    /// Whether the configuration is the plan with an id for each server.
+    /// Whether the configuration is the plan with an id for each server, at a level that this server supports.
     private func isOfPlan(_ configuration: Configuration) -> Bool {
-        configuration.featureLevel == Self.featureLevel && configuration.members.count == plan.servers.count
+        configuration.featureLevel > 0 && configuration.featureLevel <= featureLevel
+            && configuration.members.count == plan.servers.count
             && plan.servers.allSatisfy { server in
                 configuration.members.contains { $0 == server.member(id: $0.id) }
             }
     }
 
     // MARK: Progress
-
-    /// This is the same in all versions of the program, so that all servers make the same bytes. It is raised later, by agreement.
-    private static let featureLevel: UInt32 = 1
 
     private mutating func store(_ configuration: Configuration, _ effects: inout [Effect]) {
         stage = .storing(configuration)
@@ -177,14 +188,18 @@ public struct FirstStart: Sendable {
         }
     }
 
-    /// The configuration with the ids of all servers; nil while one is missing.
+    /// The configuration with the ids of all servers and their common level; nil while an id or a level is missing.
     private func gathered() -> Configuration? {
         var members: [Member] = []
+        var common = featureLevel
         for (position, server) in plan.servers.enumerated() {
-            guard let id = isOwn(position) ? node : views[position]?.node else { return nil }
+            guard let id = isOwn(position) ? node : views[position]?.node,
+                let level = isOwn(position) ? featureLevel : views[position]?.featureLevel
+            else { return nil }
             members.append(server.member(id: id))
+            common = min(common, level)
         }
-        return Configuration(members: members, featureLevel: Self.featureLevel)
+        return Configuration(members: members, featureLevel: common)
     }
 
     private func isOwn(_ position: Int) -> Bool { plan.servers[position].name == plan.name }
@@ -207,6 +222,9 @@ public struct FirstStart: Sendable {
         plan.servers.indices.filter { !isDone($0) }.compactMap { position in
             let name = plan.servers[position].name
             guard let view = views[position] else { return (name, "has not answered yet") }
+            if stage == .gathering, view.featureLevel == nil {
+                return (name, "seems to run an older release, and has not made the first configuration yet")
+            }
             guard case .holding(let configuration) = stage else { return nil }
             if configuration[view.node]?.name != name {
                 return (

@@ -15,13 +15,21 @@ public struct FirstStartMessage: Equatable, Sendable {
     public var isFinished: Bool
     /// Whether the sender wants such a message back.
     public var asks: Bool
+    /// The highest feature level that the sender supports. Nil once it holds a configuration, and in messages that releases before 0.7.0 can read.
+    public var featureLevel: UInt32?
 }
 
 extension FirstStartMessage {
-    private static let version: UInt8 = 1
+    /// The messages to send for this one. The receiver may run a release before 0.7.0, which drops a message with a level.
+    var forAllReleases: [FirstStartMessage] {
+        guard featureLevel != nil else { return [self] }
+        var older = self
+        older.featureLevel = nil
+        return [self, older]
+    }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(Self.version)
+        writer.write(UInt8(featureLevel == nil ? 1 : 2))
         writer.write(name)
         writer.write(node.rawValue)
         writer.write(plan)
@@ -29,12 +37,13 @@ extension FirstStartMessage {
         var body = ByteWriter()
         configuration?.encode(into: &body)
         writer.writePrefixed(body.bytes)
+        if let featureLevel { writer.write(featureLevel) }
     }
 
     public init(decoding bytes: UnsafeRawBufferPointer) throws(MalformedBytes) {
         var reader = ByteReader(bytes)
         let version = try reader.readByte("first-start version")
-        guard version == Self.version else { throw MalformedBytes("first-start version \(version)", at: 0) }
+        guard version == 1 || version == 2 else { throw MalformedBytes("first-start version \(version)", at: 0) }
         name = try reader.readString("server name")
         node = NodeID(try reader.readUInt64("node id"))
         plan = try reader.readUInt64("plan digest")
@@ -43,6 +52,8 @@ extension FirstStartMessage {
         asks = flags & 1 != 0
         isFinished = flags & 2 != 0
         let body = try reader.readPrefixed("configuration")
+        featureLevel = version == 2 ? try reader.readUInt32("feature level") : nil
+        guard featureLevel != 0 else { throw MalformedBytes("feature level 0", at: reader.offset - 4) }
         try reader.requireEnd("first-start message")
         configuration = nil
         if !body.isEmpty {

@@ -22,8 +22,9 @@ struct FirstStartShell {
     }
 
     /// Blocks until all servers of the plan have agreed. Logs the servers for which it waits.
-    func run(_ directory: inout OwnedDirectory) throws(StartFailure) {
-        var state = FirstStart(plan: plan, node: node, held: directory.heldConfiguration)
+    /// - Parameter featureLevel: the highest level that this server supports.
+    func run(_ directory: inout OwnedDirectory, featureLevel: UInt32) throws(StartFailure) {
+        var state = FirstStart(plan: plan, node: node, held: directory.heldConfiguration, featureLevel: featureLevel)
         let poller = Poller()
         _ = poller.add(transport.pollItems)
         var toldAt = MonotonicTime.current
@@ -69,9 +70,11 @@ struct FirstStartShell {
         do throws(LogDirectoryError) {
             switch effect {
             case .send(let message, let name):
-                var writer = ByteWriter()
-                message.encode(into: &writer)
-                _ = transport.introduce(writer.take(), to: name)
+                for form in message.forAllReleases {
+                    var writer = ByteWriter()
+                    form.encode(into: &writer)
+                    _ = transport.introduce(writer.take(), to: name)
+                }
             case .persist(let configuration):
                 try directory.hold(configuration)
                 state.step(.persisted, into: &effects)

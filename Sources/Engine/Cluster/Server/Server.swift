@@ -82,11 +82,12 @@ public final class Server: Sendable {
         let others = configuration.plan.servers.filter { $0.name != configuration.plan.name }
         transport.update(planned: others.map { $0.member(id: NodeID(0)) })
         peerAddress = transport.boundAddress
+        let supported = configuration.settings.raft.supportedFeatureLevel
         if !directory.hasConfiguration {
             if configuration.joins {
                 try Self.beginWithoutConfiguration(&directory, log)
             } else {
-                try FirstStartShell(plan, node, transport, log).run(&directory)
+                try FirstStartShell(plan, node, transport, log).run(&directory, featureLevel: supported)
             }
         }
         self.directory = directory
@@ -94,7 +95,6 @@ public final class Server: Sendable {
         let meters = Meters()
         let tuples = TupleFolder(for: configuration, log: log, onFailure: onFailure)
         let recovery = try Recovery(directory, tuples: tuples, options: configuration.log, log)
-        let supported = configuration.settings.raft.supportedFeatureLevel
         if let reason = recovery.recovered.reasonNotToStart(supportedFeatureLevel: supported) {
             throw StartFailure(reason)
         }

@@ -59,7 +59,7 @@ public struct Configuration: Equatable, Sendable {
         self.featureLevel = featureLevel
     }
 
-    /// The highest feature level of this version: see `FeatureLevels`. A new cluster begins at level 1, which its first leader raises.
+    /// The highest feature level of this version: see `FeatureLevels`. A new cluster begins at its founders' level: see `FirstStart`.
     public static let supportedFeatureLevel: UInt32 = 14
     /// The feature level of the first release.
     static let releasedFeatureLevel: UInt32 = 5

@@ -23,7 +23,7 @@ extension Replica {
         proposeNow()
     }
 
-    /// Adds the cluster's feature level to the batch until the state machine has applied it. The level at which a new cluster begins is not sent.
+    /// Adds the cluster's feature level to the batch until the state machine has applied it. Level 1, at which older releases begin, is not sent.
     private mutating func tellLevel() {
         guard machine.featureLevel < featureLevel, featureLevel >= FeatureLevels.released, commands.postponed == nil
         else {

@@ -87,7 +87,7 @@ public enum FeatureLevels {
     public static let highest: UInt32 = 14
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
-    /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.
+    /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, even if it begins at level 1.
     public static func needed(byCommand command: UnsafeRawBufferPointer) -> UInt32 {
         let command = CommandView(command)
         guard !command.isMalformed else { return 0 }

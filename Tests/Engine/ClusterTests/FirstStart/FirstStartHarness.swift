@@ -27,6 +27,7 @@ struct FirstStartServer {
     var held: Configuration?
     var adopted: Configuration?
     /// The process.
+    var featureLevel = Configuration.supportedFeatureLevel
     var machine: FirstStart?
     var storing: Configuration?
     var refusal: FirstStartRefusal?
@@ -40,7 +41,9 @@ struct FirstStartServer {
     mutating func boot() {
         storing = nil
         refusal = nil
-        machine = adopted == nil ? FirstStart(plan: plan, node: node, held: held, askEveryMilliseconds: 0) : nil
+        machine =
+            adopted == nil
+            ? FirstStart(plan: plan, node: node, held: held, featureLevel: featureLevel, askEveryMilliseconds: 0) : nil
     }
 
     /// The disk is lost; with it the id.

@@ -123,7 +123,9 @@ struct FirstStartTests {
         server.boot()
         func message(_ name: String, _ node: UInt64) -> FirstStartMessage {
             FirstStartMessage(
-                name: name, node: NodeID(node), plan: plans[0].digest, configuration: nil, isFinished: false, asks: true
+                name: name, node: NodeID(node), plan: plans[0].digest, configuration: nil, isFinished: false,
+                asks: true,
+                featureLevel: Configuration.supportedFeatureLevel
             )
         }
         #expect(server.step(.message(message("b", 2), from: "c")).isEmpty)

@@ -184,7 +184,8 @@ extension FuzzTarget {
             let isSecond = seeds.count >= 2
             let message = FirstStartMessage(
                 name: name, node: NodeID(id), plan: plan.digest, configuration: isSecond ? configuration : nil,
-                isFinished: isSecond && name == "c", asks: !isSecond)
+                isFinished: isSecond && name == "c", asks: !isSecond,
+                featureLevel: isSecond ? nil : configuration.featureLevel)
             seeds.append(encoded(message) { $0.encode(into: &$1) })
             script.part(seeds[seeds.count - 1])
             script.step(1, 0)
