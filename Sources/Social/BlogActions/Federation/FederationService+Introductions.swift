@@ -67,9 +67,10 @@ extension FederationService {
         for account in index.read(\.accounts.all) {
             let name = account.name
             let isKnown = index.read { state in
-                state.outsiders.isKnownElsewhere(name)
-                    || state.people.followed(by: name).keys.contains(where: \.isRemote)
-                    || state.requests.asked(by: name).contains(where: \.isRemote)
+                // A request to follow the member does not count, because any stranger can send one.
+                let people = state.requests.asked(by: name).union(state.people.followed(by: name).keys)
+                    .union(state.followers.names(of: name))
+                return state.outsiders.isKnownElsewhere(name) || people.contains(where: \.isRemote)
             }
             if isKnown { try await introduce(name) }
         }
