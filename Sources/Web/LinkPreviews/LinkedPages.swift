@@ -27,22 +27,22 @@ package struct LinkedPages: Sendable {
 
     /// - Parameters:
     ///   - hosts: sites in private networks, for tests.
-    ///   - address: the site's public address, so that other sites know who asks.
+    ///   - address: the site's public address, which other sites learn only from the links of public posts.
     package init(hosts: [OutgoingHost], address: String?) {
         self.address = address
-        let agent = "Starling (link preview\(address.map { "; +\($0)/about" } ?? ""))"
         var limits = OutgoingHTTP.Limits()
         limits.replyBytes = Self.pageBytes
         limits.cutsReplies = true
-        pages = OutgoingHTTP(reach: .publicPages(and: hosts), limits: limits, agent: agent)
+        pages = OutgoingHTTP(reach: .publicPages(and: hosts), limits: limits)
         limits.replyBytes = Self.pictureBytes
         limits.cutsReplies = false
-        pictures = OutgoingHTTP(reach: .publicPages(and: hosts), limits: limits, agent: agent)
+        pictures = OutgoingHTTP(reach: .publicPages(and: hosts), limits: limits)
     }
 
-    func page(_ url: OutgoingURL) async -> Answer {
+    func page(_ url: OutgoingURL, namingSite: Bool) async -> Answer {
         do throws(OutgoingFailure) {
-            let (reply, url) = try await get(url, "text/html, application/xhtml+xml", from: pages)
+            let (reply, url) = try await get(
+                url, "text/html, application/xhtml+xml", from: pages, namingSite: namingSite)
             let type = reply.header("Content-Type")?.lowercased() ?? "text/html"
             switch reply.status {
             case 200:
@@ -60,7 +60,7 @@ package struct LinkedPages: Sendable {
     /// Whether a page links to a local user's profile with `rel="me"`; nil if that cannot be known now.
     func page(_ link: String, linksBackTo name: String) async -> Bool? {
         guard let address, let url = OutgoingURL(written: link) else { return nil }
-        switch await page(url) {
+        switch await page(url, namingSite: false) {
         case .page(let html, let location, _):
             // Many sites redirect to any address that a stranger puts into a URL.
             return location.host == url.host
@@ -71,16 +71,23 @@ package struct LinkedPages: Sendable {
     }
 
     /// - Returns: a file of any kind; nil if there is none.
-    func picture(_ url: OutgoingURL) async -> [UInt8]? {
-        guard let (reply, _) = try? await get(url, "image/*", from: pictures), reply.status == 200 else { return nil }
+    func picture(_ url: OutgoingURL, namingSite: Bool) async -> [UInt8]? {
+        guard let (reply, _) = try? await get(url, "image/*", from: pictures, namingSite: namingSite),
+            reply.status == 200
+        else { return nil }
         return Self.unpacked(reply)
     }
 
     private func get(
-        _ url: OutgoingURL, _ types: String, from http: OutgoingHTTP
+        _ url: OutgoingURL, _ types: String, from http: OutgoingHTTP, namingSite: Bool
     ) async throws(OutgoingFailure) -> (reply: OutgoingReply, url: OutgoingURL) {
-        try await http.get(url, redirects: Self.redirects, within: Self.timeout) { _ in
-            [(name: "Accept", value: types), (name: "Accept-Encoding", value: "gzip")]
+        let site = namingSite ? address.map { "; +\($0)/about" } : nil
+        let agent = "Starling (link preview\(site ?? ""))"
+        return try await http.get(url, redirects: Self.redirects, within: Self.timeout) { _ in
+            [
+                (name: "Accept", value: types), (name: "Accept-Encoding", value: "gzip"),
+                (name: "User-Agent", value: agent),
+            ]
         }
     }
 

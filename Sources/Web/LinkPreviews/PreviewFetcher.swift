@@ -50,7 +50,7 @@ package final class PreviewFetcher: Sendable {
                     queue.withLock({ $0.begin(link, of: author, at: .now) })
                 else { return }
                 group.addTask {
-                    await self.make(link)
+                    await self.make(link, for: post)
                     self.queue.withLock { $0.end(link) }
                 }
             }
@@ -79,7 +79,7 @@ package final class PreviewFetcher: Sendable {
     }
 
     /// Returns when a server has made the preview, or this one gives up.
-    private func make(_ link: PreviewedLink) async {
+    private func make(_ link: PreviewedLink, for post: TupleID) async {
         let claim = microblog.previews.claim(for: link)
         var silences = 0
         await claim.whenFree(after: await rank(link.digest), every: turn, within: PreviewService.memory / 2) {
@@ -87,7 +87,7 @@ package final class PreviewFetcher: Sendable {
             guard microblog.previews.isMissing(link) else { return true }
             let (isDone, hasAnswered) =
                 await turns.run(link.host) {
-                    let outcome = await attempt(link, claim)
+                    let outcome = await attempt(link, for: post, claim)
                     return (outcome, outcome.hasAnswered)
                 } ?? (true, nil)
             if hasAnswered == false { silences += 1 }
@@ -96,18 +96,31 @@ package final class PreviewFetcher: Sendable {
     }
 
     /// - Returns: whether the preview is made, and whether the site responded; nil if this server did not ask it.
-    private func attempt(_ link: PreviewedLink, _ claim: Claim) async -> (isDone: Bool, hasAnswered: Bool?) {
+    private func attempt(_ link: PreviewedLink, for post: TupleID, _ claim: Claim) async -> (
+        isDone: Bool, hasAnswered: Bool?
+    ) {
         guard (try? await claim.take(for: Self.lease)) == true else { return (false, nil) }
-        return await claim.extended(by: Self.lease) { await fetch(link, claim) }
+        return await claim.extended(by: Self.lease) {
+            await fetch(link, namingSite: microblog.previews.isPublic(post), claim)
+        }
     }
 
-    private func fetch(_ link: PreviewedLink, _ claim: Claim) async -> (isDone: Bool, hasAnswered: Bool?) {
-        guard let url = OutgoingURL(written: link.address) else { return (await keep(nil, of: link, claim), nil) }
-        switch await pages.page(url) {
+    private func fetch(_ link: PreviewedLink, namingSite: Bool, _ claim: Claim) async -> (
+        isDone: Bool, hasAnswered: Bool?
+    ) {
+        let empty = PreviewCard(link: link.address)
+        guard let url = OutgoingURL(written: link.address) else { return (await keep(empty, claim), nil) }
+        switch await pages.page(url, namingSite: namingSite) {
         case .page(let page, let url, let type):
             note(link.host)
-            return (await keep((PageHead(page, type: type), url), of: link, claim), true)
-        case .nothing: return (await keep(nil, of: link, claim), true)
+            let head = PageHead(page, type: type)
+            let card = head.card(of: link.address, at: url)
+            var picture: [UInt8]?
+            if !card.title.isEmpty, let address = url.address(of: head.picture) {
+                picture = await pages.picture(address, namingSite: namingSite)
+            }
+            return (await keep(card, picture: picture, claim), true)
+        case .nothing: return (await keep(empty, claim), true)
         case .silence(let reason):
             note(link.host, reason)
             try? await claim.release()
@@ -116,15 +129,8 @@ package final class PreviewFetcher: Sendable {
     }
 
     /// - Returns: false if the cluster does not answer, or the claim has expired.
-    private func keep(
-        _ found: (head: PageHead, url: OutgoingURL)?, of link: PreviewedLink, _ claim: Claim
-    ) async -> Bool {
-        let card = found.map { $0.head.card(of: link.address, at: $0.url) } ?? PreviewCard(link: link.address)
-        var picture: [UInt8]?
-        if !card.title.isEmpty, let url = found.flatMap({ $0.url.address(of: $0.head.picture) }) {
-            picture = await pages.picture(url)
-        }
-        return (try? await microblog.previews.keep(card, picture: picture, after: claim)) ?? false
+    private func keep(_ card: PreviewCard, picture: [UInt8]? = nil, _ claim: Claim) async -> Bool {
+        (try? await microblog.previews.keep(card, picture: picture, after: claim)) ?? false
     }
 
     /// - Parameter reason: why the site did not answer; nil if it did.

@@ -1,4 +1,5 @@
 import Gateways
+import HTTPServer
 import Microblog
 import OutgoingHTTP
 import TestReceiver
@@ -95,6 +96,27 @@ struct PreviewTests {
             #expect(requests.map(\.target) == ["/a?b=c", "/a%20picture.png"])
             #expect(requests.allSatisfy { $0.header("Host") == "news.example" && $0.header("Cookie") == nil })
             #expect(requests[0].header("User-Agent")?.hasPrefix("Starling") == true)
+        }
+    }
+
+    @Test(
+        "Only the links of public posts learn the site's address",
+        arguments: [
+            (#","local_only":false"#, true), (#","local_only":true"#, false), (#","visibility":"private""#, false),
+        ])
+    func siteName(audience: String, isNamed: Bool) async throws {
+        let news = try await Receiver.start { _, _ in Self.reply(Self.page) }
+        try await withServer(configured: {
+            Self.configure(&$0, news)
+            $0.publicAddress = PublicAddress("http://localhost")
+        }) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            _ = try await alice.send("/admin/site", [("previews", "on"), ("token", try await alice.token())])
+            _ = try await post("See https://news.example/a", audience, by: try await alice.application())
+            try await eventually("the page and its picture are fetched") { news.requests.count == 2 }
+            let agent = isNamed ? "Starling (link preview; +http://localhost/about)" : "Starling (link preview)"
+            #expect(news.requests.allSatisfy { $0.header("User-Agent") == agent && $0.header("Referer") == nil })
         }
     }
 

@@ -52,7 +52,7 @@ package struct PreviewCards {
         return shown
     }
 
-    /// Whether other sites may learn that this post links to them. Links in direct posts and private topics can be secrets, and imported posts may be
+    /// Whether the page to which this post links may be fetched. Links in direct posts and private topics can be secrets, and imported posts may be
     /// thousands. Remote strangers must not make this site fetch pages.
     private func maySendLink(of post: TupleID) -> Bool {
         guard makesPreviews, !isQuote(post), let header = state.posts[post],

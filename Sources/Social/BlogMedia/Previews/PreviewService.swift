@@ -44,6 +44,9 @@ package struct PreviewService: BlogService {
         }
     }
 
+    /// Whether visitors can read a post here. Only then may the linked site learn which site asks.
+    package func isPublic(_ post: TupleID) -> Bool { index.read { $0.access(for: nil).allows(post) } }
+
     package func isMissing(_ link: PreviewedLink) -> Bool { index.read { $0.previewCards.lacksPreview(link) } }
 
     /// The latest posts with links. A server that starts looks at those of the last minutes.
