@@ -150,7 +150,7 @@ extension MailTexts: ExpressibleByArgument {}
 
 struct MailTextsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "texts", abstract: "Show or choose whether mails contain the texts of posts and messages.",
+        commandName: "texts", abstract: "Show or choose whether mails contain the texts of posts.",
         discussion: "  starling admin mail texts on")
 
     @Argument(help: "With off, a mail says only what kind of news there is.")

@@ -98,7 +98,12 @@ class Inboxes:
                 self.heard |= self.hearings(member, Channel.PUSH, f"{message['title']} {message['body']}")
 
     def read_mail(self, mail: Mail) -> None:
-        hearings = self.hearings(self.members[reader(mail)], Channel.MAIL, f"{mail.message['Subject']} {mail.text}")
+        text, messages = f"{mail.message['Subject']} {mail.text}", self.site.messages
+        if leaked := sorted(set(WORD.findall(text)) & set(messages.values())):
+            self.faults.append(f"LEAK: a mail to {reader(mail)} has the text of the private messages {leaked}")
+        hearings = self.hearings(self.members[reader(mail)], Channel.MAIL, text)
+        linked = [messages[post] for post in re.findall(r"/posts/(\d+)", text) if post in messages]
+        hearings |= {Hearing(word, Kind.POST, reader(mail), Channel.MAIL) for word in linked}
         if words := sorted(hearing.word for hearing in hearings if hearing.word in self.bundled):
             self.check_bundle(mail, words)
         for hearing in hearings:

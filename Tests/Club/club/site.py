@@ -45,6 +45,7 @@ class Site:
         self.people: dict[str, Person] = {}
         self.groups: dict[str, Any] = {}
         self.ids: dict[str, str] = {}  # of events, by their words
+        self.messages: dict[str, str] = {}  # the words of private messages, by their ids
         # All people use this server.
         self.server = cluster.servers["a"]
         address = f"http://127.0.0.1:{self.server.web_port}"
@@ -172,7 +173,8 @@ class Site:
     def post(self, post: Post) -> None:
         author, text = self.people[post.author], f"Please bring the score {post.word}"
         if isinstance(post, Message):
-            author.api("POST", "/api/v1/statuses", status=f"@{post.group} {text}", visibility="direct")
+            sent = author.api("POST", "/api/v1/statuses", status=f"@{post.group} {text}", visibility="direct")
+            self.messages[sent["id"]] = post.word
         elif post.group == ALL_MEMBERS:
             author.fill_in("/admin/announcements", "/admin/announcements", message=text)
         else:

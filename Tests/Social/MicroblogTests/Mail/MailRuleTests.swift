@@ -61,8 +61,40 @@ struct MailRuleTests {
             _ = try await office.blog.posts.post(draft, as: choir.carol)
             let mails = try await office.mails(after: .minutes(11))
             #expect(mails.map(\.to) == ["mallory"] && !mails[0].body.contains("secret"))
-            #expect(mails[0].body.contains("─ Message from @carol\n\n@carol: Content warning: Health\n"))
-            #expect(mails[0].body.ranges(of: "Message from").count == 1)
+            #expect(mails[0].body.contains("@mallory hello") && !mails[0].body.contains("Health"))
+            #expect(mails[0].body.ranges(of: "Message from @carol").count == 1)
+        }
+    }
+
+    @Test("A mail about private messages has their sender and a link to each, and none of their words")
+    func messageTexts() async throws {
+        try await TestPostOffice.use { office, choir in
+            var (plain, poll) = (Draft(message: "@mallory a secret"), Draft(message: "@mallory which secret?"))
+            (plain.choice, poll.choice) = (.people(), .people())
+            poll.details.question = .poll(
+                try Poll(options: ["secret one", "secret two"], lasting: 3_600, from: office.blog.clock.now))
+            let first = try await office.blog.posts.post(plain, as: choir.carol)
+            let second = try await office.blog.posts.post(poll, as: choir.carol)
+            let mail = try #require(try await office.mails(after: .minutes(11)).first)
+            #expect(mail.subject == "Message from @carol (and 1 more)" && !mail.body.contains("secret"))
+            #expect(mail.body.contains("/posts/\(first)") && mail.body.contains("/posts/\(second)"))
+        }
+    }
+
+    @Test("Mails about an event in a private message have neither its words nor a link that shows them")
+    func privateEvent() async throws {
+        try await TestPostOffice.use { office, choir in
+            var draft = Draft(message: "@mallory a secret")
+            let start = EventTime(choir.start, offsetMinutes: 60)
+            draft.choice = .people()
+            draft.details.question = .event(
+                EventPlan(Occasion(start: start, end: nil, zone: "Europe/Berlin", place: "Clinic", isWeekly: false)))
+            let id = try await office.blog.posts.post(draft, as: choir.carol)
+            var mails = try await office.mails(to: "mallory")
+            try await office.blog.events.setCancelled(true, id, as: choir.carol)
+            mails += try await office.mails(to: "mallory")
+            #expect(mails.map(\.subject) == ["Message from @carol", "Message from @carol"])
+            #expect(!mails.contains { $0.body.contains(#/secret|Clinic|Answer without/#) })
         }
     }
 

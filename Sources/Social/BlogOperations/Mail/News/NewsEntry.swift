@@ -17,18 +17,30 @@ struct NewsEntry {
     /// The news in one line.
     var headline: String
     var lines: [String]
-    /// The author of an event or a message.
+    /// The author of an event.
     var author = ""
     var path: String
     /// The page where the recipient answers an event.
     var answerPath: String?
+    /// Whether the mail links to this entry, even if its section has later ones.
+    var needsLink = false
 
     /// An entry that tells only its kind, or has no author.
     init(_ headline: String, _ text: String, path: String) {
         (section, self.headline, lines, self.path) = (headline, headline, Letterhead.lines(of: text), path)
     }
 
-    /// A post that is no event.
+    /// A private message, by its sender alone. Mail providers keep copies, and the site's mailbox may have several readers.
+    /// - Parameter news: the kind of news, if the message is an event.
+    init(messageFrom sender: Account, news: String? = nil, path: String, _ say: Language) {
+        let (name, label) = ("@\(sender.name)", Self.label(of: sender))
+        let kind = say("Message from \(name)")
+        let lines: [String?] = [say("Message from \(label)"), news]
+        self.init(kind, lines.compactMap { $0 }.joined(separator: "\n"), path: path)
+        (section, needsLink) = (news == nil ? kind : path, true)
+    }
+
+    /// A post that is neither an event nor a private message.
     init(post status: Status, isMention: Bool, _ say: Language) {
         let (id, account, post) = status.withoutRecipients.original
         let text = Self.words(of: post, say)
@@ -40,9 +52,8 @@ struct NewsEntry {
         section = post.group.map { "group \($0.id.text)" } ?? name
         if !isMention { sectionPath = post.group.map { "/groups/" + PercentCoding.encode($0.id.text) } }
         if isMention {
-            let kind = post.visibility == .direct ? say("Message from \(name)") : say("\(name) mentions you")
+            let kind = say("\(name) mentions you")
             (section, headline) = ("\(section) \(kind)", "\(kind): \(beginning)")
-            if post.visibility == .direct { author = kind }
         }
     }
 

@@ -55,7 +55,9 @@ struct NewsLayout {
             if text != texts.last { texts.append(text) }
         }
         if let path = last.answerPath { texts.append(say("Answer without signing in:") + "\n" + site + path) }
-        let link = site + (section.count == 1 ? last.path : last.sectionPath ?? last.path)
+        let paths = section.dropLast().filter(\.needsLink).map(\.path)
+        let link = (paths + [section.count == 1 ? last.path : last.sectionPath ?? last.path]).map { site + $0 }
+            .joined(separator: "\n")
         return texts + [sources.isEmpty ? link : sources.joined(separator: " · ") + "\n" + link]
     }
 }

@@ -84,6 +84,9 @@ struct NewsLetters: BlogService {
                 ofEvent: status, isReminder: notification.kind == .eventReminder, mailbox, hasTexts: hasTexts)
         }
         let isMention = notification.kind == .mention
+        if hasTexts, post.visibility == .direct {
+            return .entry(NewsEntry(messageFrom: status.original.account, path: "/posts/\(status.original.id)", say))
+        }
         if hasTexts { return .entry(NewsEntry(post: status, isMention: isMention, say)) }
         let kind = isMention ? Phrase("Somebody has written to you") : NewsEntry.subject(isCancellation: false)
         return .entry(NewsEntry(say(kind), say(kind.sentence), path: "/posts/\(status.id)"))
@@ -137,7 +140,8 @@ struct NewsLetters: BlogService {
         let isOpen = plan.map { clock.now < $0.closingTime } == true
         let isAnswered = !isOpen || index.read { $0.events.hasAnswered(mailbox.name, event) }
         var entry = NewsEntry(event: status, plan, news, isReminder: isReminder, isAnswered: isAnswered, say)
-        if !hasTexts {
+        let isMessage = status.original.post.visibility == .direct
+        if !hasTexts || isMessage {
             let kind =
                 news.map { NewsEntry.subject(of: $0.change) }
                 ?? (isReminder ? Phrase("Reminder of an event") : Phrase("There is a new event"))
@@ -145,14 +149,17 @@ struct NewsLetters: BlogService {
                 news?.change.asksAgain == true ? say("Please answer again.") : nil,
                 isReminder && !isAnswered ? say("You have not answered yet.") : nil,
             ]
-            entry = NewsEntry(
-                say(kind), ([say(kind.sentence)] + requests.compactMap { $0 }).joined(separator: "\n"), path: entry.path
-            )
+            let text = ([say(kind.sentence)] + requests.compactMap { $0 }).joined(separator: "\n")
+            entry =
+                hasTexts
+                ? NewsEntry(messageFrom: status.original.account, news: text, path: entry.path, say)
+                : NewsEntry(say(kind), text, path: entry.path)
             entry.section = entry.path
         }
         // The next change replaces a news post, so the link leads to the event while that exists.
         if isReadable { entry.path = "/posts/\(event)" }
-        if isOpen { entry.answerPath = try await links.path(toAnswer: event, mailbox) }
+        // The page for answers shows the event to anybody who has the mail.
+        if isOpen, !isMessage { entry.answerPath = try await links.path(toAnswer: event, mailbox) }
         return .entry(entry)
     }
 }
