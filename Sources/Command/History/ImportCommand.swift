@@ -1,6 +1,9 @@
 import CommandArguments
 import InputFiles
+import Microblog
+import StarlingClient
 import TupleJSON
+import TupleSpace
 
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -35,7 +38,8 @@ struct ImportCommand: AsyncParsableCommand {
         tell(manifest.problems, "\(file.inOneLine), ")
         let bar = ProgressBar("importing", total: manifest.total)
         let summary = try await connection.withClient { client in
-            try await HistoryImport.run(manifest, to: client) { bar.show($0) }
+            try await Self.checkAudience(at: client)
+            return try await HistoryImport.run(manifest, to: client) { bar.show($0) }
         }
         bar.end()
         tell(summary.refused, "not written: ")
@@ -44,6 +48,23 @@ struct ImportCommand: AsyncParsableCommand {
         guard manifest.problems.count + summary.refused.count + summary.heldBack.count == 0 else {
             throw CLIError(.failed, Self.rest(summary, manifest.problems.count))
         }
+    }
+
+    /// A history has plain tuples, which only a closed site hides from visitors.
+    private static func checkAudience(at store: any TupleStore) async throws {
+        let access: SiteAccess
+        do throws(Failure) {
+            access = try await SiteAccess.read(from: store, .linearizable)
+        } catch {
+            // A cluster with policies of its own may keep the space from this user.
+            guard error.code == .notAllowed else { throw error }
+            return
+        }
+        guard access == .members else { return }
+        throw CLIError(
+            .failed,
+            "this site is for its members, and these posts would be public. To publish them, run `starling admin access open` first, and `starling admin access members` afterwards"
+        )
     }
 
     private func tell(_ remarks: Remarks, _ words: String) {

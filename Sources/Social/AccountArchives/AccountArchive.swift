@@ -35,6 +35,10 @@ struct AccountArchive: ImportedPictures {
         }
         self.folder = folder
         try readTexts(packed)
+        if isProtected {
+            export.limit(to: .followers())
+            export.personal.preferences.approvesFollowers = true
+        }
         for index in export.posts.indices { export.posts[index].pictures = found(export.posts[index].pictures) }
         for index in export.scheduled.indices {
             export.scheduled[index].pictures = found(export.scheduled[index].pictures)
@@ -138,6 +142,19 @@ struct AccountArchive: ImportedPictures {
             export.add(reader.export)
             leftOut.add(reader.leftOut)
         }
+    }
+
+    /// Whether only approved followers could read the tweets.
+    private var isProtected: Bool {
+        guard let entry = archive.entries[folder + TwitterProtection.path] else { return false }
+        guard entry.size <= TwitterProtection.byteLimit else { return true }
+        var file: [UInt8] = []
+        do throws(BlogError) {
+            try archive.read(entry) { (piece) throws(BlogError) in file += Array(piece) }
+        } catch {
+            return true
+        }
+        return TwitterProtection.isProtected(by: file)
     }
 
     // MARK: - Pictures

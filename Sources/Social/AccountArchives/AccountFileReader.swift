@@ -247,6 +247,7 @@ package struct AccountFileReader {
             if let bytes = long?.add(value) {
                 retainedBytes += bytes
             } else if let post = TwitterFile.post(value, long ?? LongTweets(), &leftOut) {
+                if post.visibility == .private { assumeApprovedFollowers() }
                 keep(post)
             }
         case .mastodon where array == "attachment": MastodonFile.read(field: value, into: &export.profile, &leftOut)

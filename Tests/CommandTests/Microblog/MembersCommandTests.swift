@@ -23,6 +23,9 @@ struct MembersCommandTests {
             let ada = ["STARLING_TOKEN": token, "STARLING_USER": "ada"]
             #expect(try await cluster.run(["post", "--members-only", "secret one"], environment: ada).code == 0)
             #expect(try await cluster.run(["admin", "access", "members"]).output == "access: members\n")
+            let history = #"{"name":"ada","event":"write","message":["ada","old","a history"]}"# + "\n"
+            let refused = try await cluster.run(["import", "-"], input: history)
+            #expect(refused.code == 1 && refused.errors.contains("these posts would be public"))
             #expect(try await cluster.run(["post", "secret two"], environment: ada).output.contains("for members"))
             #expect(try await cluster.run(["post", "--no-members-only", "welcome"], environment: ada).code == 0)
             let open = try await cluster.run(["timeline"]).output

@@ -49,6 +49,8 @@ enum TwitterFile {
             post.beginning = post.message
         }
         post.id = identifier(tweet, "id") ?? ""
+        // Only archives from before 2019 name the author in each tweet. See also `TwitterProtection`.
+        if tweet["user"]?["protected"]?.isTrue == true { post.choice = .followers() }
         post.pictures = pictures.map { picture(of: post.id, $0) }
         post.answers = identifier(tweet, "in_reply_to_status_id").map { .init(id: $0, user: "") }
         post.details.isSensitive = tweet["possibly_sensitive"]?.isTrue ?? false

@@ -10,7 +10,9 @@ extension ImportService {
     func draft(_ post: AccountExport.Post) -> Draft {
         var draft = Draft(message: post.message, topic: post.topic, inReplyTo: nil)
         draft.details = post.details
-        draft.choice = post.choice
+        // No file widens the site's usual audience. A message names its own readers, who may be remote.
+        draft.choice = post.choice.keptOnSite(
+            if: post.visibility != .direct && index.read { $0.members.access != .open })
         draft.isTopicFinal = true
         draft.isStored = true
         if !post.audience.isEmpty { draft.decided = Audience(post.visibility).naming(post.audience) }
