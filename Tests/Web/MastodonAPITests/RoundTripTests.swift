@@ -104,13 +104,14 @@ struct RoundTripTests {
                 "Party\n\n📅 \(year)-06-01 19:00 (Europe/Berlin)\n📍 Old chapel\(restOfPlace)\nAnswers show names."
             let id = try await app.say(typed, ["language": "en"])
             let (content, source) = try await texts(of: id, app)
-            #expect(source == typed && content.contains("19:00 (Berlin, UTC+2)"))
+            let marked = typed.replacing("\nAnswers", with: "\n🆔 \(id)\nAnswers")
+            #expect(source == marked && content.contains("19:00 (Berlin, UTC+2)"))
             let html = try #require(try await app.json("GET", "v1/statuses/\(id)")["content"]?.string)
             #expect(html.contains("href=\"https://meet.example/") == restOfPlace.contains("https:"))
             for (sent, title) in [(content, "Feast"), (source, "Ball")] {
                 try await app.json(
                     "PUT", "v1/statuses/\(id)", ["status": .string(sent.replacing("Party", with: title))])
-                #expect(try await texts(of: id, app).source == typed.replacing("Party", with: title))
+                #expect(try await texts(of: id, app).source == marked.replacing("Party", with: title))
                 try await app.json(
                     "PUT", "v1/statuses/\(id)", ["status": .string(sent.replacing("chapel", with: "hall"))], status: 422
                 )

@@ -12,10 +12,6 @@ import TupleSpace
 struct EventAnnouncer: BlogService {
     let database: BlogDatabase
 
-    /// A copy with another time replaces a deleted event only within this time.
-    private static let redraftWindow = TimeSpan.hours(1)
-    private static let typingErrors = 2
-
     /// The news of a change. Nil if the user cannot post for the event's audience.
     /// - Parameter before: the event's plan until now.
     func update(for change: EventNews.Change, of event: Post, from before: EventPlan? = nil, by user: SignedInUser)
@@ -81,12 +77,11 @@ struct EventAnnouncer: BlogService {
         try await commit(for: user) { try await update(for: .reinstated, of: event, by: user) }
     }
 
-    /// If a new event replaces one that its author has just deleted, this withdraws the cancellation.
-    /// - Parameter isCopy: whether the event was made from the text of another one, as by *Delete and re-draft*.
-    func announceRedraft(_ event: Post, isCopy: Bool, by user: SignedInUser) async throws {
+    /// Withdraws the cancellation of a deleted event, which its author has replaced by a new one.
+    func announceRedraft(_ event: Post, of deleted: TupleID, by user: SignedInUser) async throws {
         try await commit(for: user) {
             try await database.catchUp(.linearizable)
-            guard let (id, deletion) = deletion(replacedBy: event, isCopy: isCopy) else { return nil }
+            guard let id = index.read({ $0.events.news(ofDeleted: deleted, by: event.user) }) else { return nil }
             let (members, guests) = index.read { $0.eventListeners.all(of: id, to: user.name) }
             guard let news = news(of: .rescheduled, in: event, by: user, told: members + guests) else { return nil }
             let next = post(news, like: event, by: user)
@@ -94,7 +89,7 @@ struct EventAnnouncer: BlogService {
             let reachesAll = index.read { state in
                 (members + guests).allSatisfy { state.access(for: .member($0)).allows(event.id) }
             }
-            let (former, pause) = try await present(of: reachesAll ? deletion.event : event.id)
+            let (former, pause) = try await present(of: reachesAll ? deleted : event.id)
             return update(replacing: former, during: pause, by: next, after: .rescheduled)
         }
     }
@@ -142,23 +137,6 @@ struct EventAnnouncer: BlogService {
         var post = post
         post.move(to: Destination(deleting: post))
         return post.saying(news)
-    }
-
-    /// A form may have made another event for the same time, or the same event for another week. So both must match, unless
-    /// an app has copied the event.
-    private func deletion(replacedBy event: Post, isCopy: Bool) -> (post: TupleID, news: EventNews)? {
-        guard let start = event.details.event?.start.moment else { return nil }
-        let title = event.eventTitle.lowercased()
-        func hasTitle(_ news: EventNews) -> Bool {
-            let other = news.title.lowercased()
-            return !other.isEmpty && other.filter(\.isNumber) == title.filter(\.isNumber)
-                && TypingErrors.count(Array(other), Array(title)) <= Self.typingErrors
-        }
-        let all = index.read { $0.events.deletions(ofEventsBy: event.user) }
-        let atSameTime = all.filter { $0.news.start.moment == start }
-        if let same = atSameTime.first(where: { hasTitle($0.news) }) { return same }
-        let recent = all.filter { clock.now < clock.time(of: $0.post) + Self.redraftWindow }
-        return isCopy ? atSameTime.first ?? recent.first { hasTitle($0.news) } ?? recent.first : nil
     }
 
     // MARK: - Replacing

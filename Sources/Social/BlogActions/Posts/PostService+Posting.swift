@@ -44,10 +44,10 @@ extension PostService {
             try await writer.write(
                 post, links, from: draft.written, as: user, key: key, authorizedBy: guarded, further: further)
         }
-        if guarded == nil, draft.details.event != nil {
-            await SeriesEnd(of: post.id, database)?.withdraw()
+        if guarded == nil, draft.details.event != nil, let former = draft.replacedEvent {
+            await SeriesEnd(of: post.id, replacing: former, database)?.withdraw()
             await log.attempt(to: "withdraw the cancellation of a re-drafted event") {
-                try await EventAnnouncer(database: database).announceRedraft(post, isCopy: draft.isCopy, by: user)
+                try await EventAnnouncer(database: database).announceRedraft(post, of: former, by: user)
             }
         }
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.

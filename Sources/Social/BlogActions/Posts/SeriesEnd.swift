@@ -11,18 +11,19 @@ package struct SeriesEnd: BlogService {
     package let database: BlogDatabase
     private let author: AccountName
     private let names: [AccountName]
-    /// It follows from the author and the time, so that an app's re-draft withdraws the notice of its deletion.
+    /// It follows from the author and the event, so that a re-draft withdraws only a notice about its author's own event.
     private let key: TupleID
     private let detail: String
 
     /// Nil unless the index has the post as the newest date of a series.
-    package init?(of id: TupleID, _ database: BlogDatabase) {
+    /// - Parameter former: the deleted event whose notice is meant, if the post is its re-draft.
+    package init?(of id: TupleID, replacing former: TupleID? = nil, _ database: BlogDatabase) {
         guard let plan = database.index.read({ $0.details(of: id)?.event }), plan.occasion.isWeekly,
             let author = database.index.read({ state in state.author(ofPost: id).map { state.author($0) } })
         else { return nil }
         (self.database, self.author) = (database, author.name)
         names = Array(database.index.read { $0.events.organizers(of: id) }.prefix(Self.mostPeople))
-        key = TupleID(author.id.rawValue ^ plan.start.moment.milliseconds)
+        key = TupleID(author.id.rawValue ^ (former ?? id).rawValue)
         detail = "\(plan.start.localText.replacing("T", with: " ")) (@\(author.name))"
     }
 

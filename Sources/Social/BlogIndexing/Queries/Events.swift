@@ -142,22 +142,13 @@ package struct Events {
         return found
     }
 
-    /// The news of somebody's deleted events, newest first. Only the site's newest deletions are examined.
-    package func deletions(ofEventsBy name: AccountName) -> [(post: TupleID, news: EventNews)] {
-        var (found, rest) = ([(post: TupleID, news: EventNews)](), Self.examinedDeletions)
-        state.limited.deletions.forEach(newestFirst: true) { post in
-            if let news = state.limited.details(of: post)?.news, news.source.author == name,
-                state.posts[news.event] == nil
-            {
-                found.append((post, news))
-            }
-            rest -= 1
-            return rest > 0
-        }
-        return found
+    /// The post that announces the deletion of somebody's event. Nil if the event exists, or had another author.
+    package func news(ofDeleted event: TupleID, by name: AccountName) -> TupleID? {
+        guard state.posts[event] == nil, let post = state.limited.news(of: event).last,
+            let news = state.limited.details(of: post)?.news, news.isOfDeletion, news.source.author == name
+        else { return nil }
+        return post
     }
-
-    private static let examinedDeletions = 500
 
     package func newestAnswer(to post: TupleID) -> TupleID? { state.polls.votes(in: post).map(\.id).max() }
 

@@ -26,8 +26,8 @@ package struct Draft: Equatable, Sendable {
     package var decided: Audience?
     /// The name in the label that an app has copied from an earlier post.
     package var labelledGroup: String?
-    /// Whether an app has made this event from the text of another one.
-    package var isCopy = false
+    /// The event from whose text an app has made this one, as by *Delete and re-draft*.
+    package var replacedEvent: TupleID?
     /// The audience that the author was shown. The post is refused if it would get another one.
     package var expected: Audience?
 

@@ -14,6 +14,8 @@ struct AppLines {
     static let localOnly = "🏠 local_only"
     static let markdown = "📝 text/markdown"
     static let weekly = "🔁 weekly"
+    /// An event's id follows this sign, so that a re-draft withdraws the right cancellation.
+    static let idSign = "🆔"
 
     let post: PostContent
 
@@ -57,7 +59,8 @@ struct AppLines {
 
     /// The text that apps edit, or post again.
     /// - Parameter names: those of the reader's groups.
-    func source(_ names: GroupNames, origin: String) -> String {
+    /// - Parameter id: nil for a scheduled post.
+    func source(_ names: GroupNames, of id: TupleID? = nil, origin: String) -> String {
         let text = post.ownText
         var head: [String] = []
         if let group, !isAddressed(text, to: group, names) {
@@ -72,7 +75,12 @@ struct AppLines {
         {
             head.append(Self.markdown)
         }
-        var tail = post.details.event.map { $0.lines + [Self.notice(EventText.language(of: post.details)).text] } ?? []
+        var tail: [String] = []
+        if let plan = post.details.event {
+            tail = plan.lines
+            if let id { tail.append("\(Self.idSign) \(id)") }
+            tail.append(Self.notice(EventText.language(of: post.details)).text)
+        }
         if post.details.poll?.showsNames == true {
             tail.append(Self.noticeOfNames(EventText.language(of: post.details)).text)
         }

@@ -20,7 +20,7 @@ struct DraftReader: APIPart {
             message: call.context.origin.withLocalNames(text.words, isMarkdown: isMarkdown),
             topic: parameters["topic"],
             inReplyTo: try parameters.id("in_reply_to_id"))
-        (draft.addressesParent, draft.labelledGroup, draft.isCopy) = (false, text.group, text.occasion != nil)
+        (draft.addressesParent, draft.labelledGroup, draft.replacedEvent) = (false, text.group, text.event)
         var isForMembers: Bool?
         if let name = parameters["visibility"], !name.isEmpty {
             guard let visibility = Visibility(rawValue: name) else {
@@ -198,6 +198,8 @@ struct DraftReader: APIPart {
     private func poll(_ parameters: Parameters, replacing former: Poll?) throws -> Poll? {
         let options = parameters.all("poll[options]").map(Parameters.line)
         guard options.contains(where: { !$0.isEmpty }) else { return nil }
+        // An ended poll has no remaining time that an app could send.
+        if let former, former.end <= clock.now, former.options == options.filter({ !$0.isEmpty }) { return former }
         guard let seconds = try parameters.number("poll[expires_in]") else {
             throw APIError(
                 .unprocessableContent, "invalid", "'poll[expires_in]' is missing: for how many seconds the poll is open"

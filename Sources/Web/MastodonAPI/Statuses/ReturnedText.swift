@@ -13,6 +13,8 @@ struct ReturnedText {
     private(set) var isLocalOnly = false
     private(set) var isMarkdown = false
     private(set) var occasion: Occasion?
+    /// The event that the text was copied from.
+    private(set) var event: TupleID?
     /// The PDFs whose links the text had.
     private(set) var files: [TupleID] = []
     /// The pictures that the app did not get with the post that it copies.
@@ -46,6 +48,7 @@ struct ReturnedText {
                 throw BlogError(.invalid, "This event’s time cannot be copied. Post the event on the site.")
             }
             lines.removeSubrange(time...end)
+            event = removeID(among: lines.indices.dropFirst(time))
             let isWeekly = remove(mark: AppLines.weekly)
             occasion?.isWeekly = isWeekly
         }
@@ -71,6 +74,7 @@ struct ReturnedText {
         if let plan = post.details.event {
             _ = removeNotice(AppLines.notice, below: 0)
             _ = remove(mark: AppLines.weekly)
+            _ = removeID(among: lines.indices.filter { !own.contains(Self.squeezed(lines[$0])) })
             let shown = EventText(plan, EventText.language(of: post.details)).linesInApps(mentioning: post.mentioned)
             for line in Set(plan.lines + shown) { remove(line) }
             guard
@@ -104,6 +108,15 @@ struct ReturnedText {
             guard let (ids, range) = FurtherPictures.first(in: line) else { continue }
             replace(place, with: line[..<range.lowerBound] + line[range.upperBound...])
             return ids
+        }
+        return nil
+    }
+
+    private mutating func removeID(among places: some Sequence<Int>) -> TupleID? {
+        for place in places where lines[place].hasPrefix(AppLines.idSign) {
+            guard let id = TupleID(String(Self.trimmed(lines[place].dropFirst()))) else { continue }
+            replace(place, with: "")
+            return id
         }
         return nil
     }

@@ -48,13 +48,13 @@ struct StatusRoutes: APIArea {
             // Return the deleted post with its source, for editing it anew. Its pictures are now only for their owner, and their addresses have a
             // key.
             return call.respond(
-                call.entities.status(status).adding(["text": source(of: status.original.post, for: user, call)]))
+                call.entities.status(status).adding(["text": source(of: status, for: user, call)]))
         }
         routes.on(.get, "/api/v1/statuses/:id/source", needs: "read:statuses") { call, user in
             let status = try await timelines.status(try call.id(), for: user.reader)
             let post = status.original.post
             return call.respond([
-                "id": .string(status.id.description), "text": source(of: post, for: user, call),
+                "id": .string(status.id.description), "text": source(of: status, for: user, call),
                 "spoiler_text": .string(post.details.warning),
                 "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
@@ -111,8 +111,10 @@ struct StatusRoutes: APIArea {
         }
     }
 
-    private func source(of post: PostContent, for user: SignedInUser, _ call: Call) -> JSON {
-        .string(AppLines(post: post).source(posts.groupNames(of: user.name), origin: call.entities.origin))
+    private func source(of status: Status, for user: SignedInUser, _ call: Call) -> JSON {
+        let (id, _, post) = status.original
+        return .string(
+            AppLines(post: post).source(posts.groupNames(of: user.name), of: id, origin: call.entities.origin))
     }
 
     /// Apps send again what they have read, and that must not count as a change.

@@ -78,16 +78,15 @@ struct EventListenerTests {
 
     @Test(
         "A re-draft withdraws the cancellation, but another event at the same time does not",
-        arguments: [
-            ("Quiz night 1", false, true), ("Party", true, true), ("Party", false, false),
-            ("Quiz nihgt 2", false, false),
-        ])
-    func redraft(title: String, isCopy: Bool, replaces: Bool) async throws {
+        arguments: [("Party", "deleted"), ("Quiz nihgt 1", "none"), ("Quiz nihgt 1", "another")])
+    func redraft(title: String, source: String) async throws {
+        let replaces = source == "deleted"
         try await TestRehearsal.use { club in
             let id = try await club.post("Quiz nihgt 1", in: nil, as: club.carol)
             _ = try await club.blog.posts.vote([0], in: id, as: club.bob)
             try await club.blog.posts.remove(id, as: club.carol)
-            let copy = try await club.post(title, in: nil, isCopy: isCopy, as: club.carol)
+            let former = ["deleted": id, "another": club.id][source]
+            let copy = try await club.post(title, in: nil, replacing: former, as: club.carol)
             let heard = try await club.heard(by: "bob").map { $0.prefix { $0 != "," } }
             #expect(heard == [replaces ? "No longer cancelled: \(title)" : "Cancelled: Quiz nihgt 1"])
             try await club.endPause()
@@ -96,12 +95,22 @@ struct EventListenerTests {
         }
     }
 
+    @Test("Only an event's author withdraws its cancellation")
+    func redraftByOther() async throws {
+        try await TestRehearsal.use { club in
+            try await club.answer(.coming, as: club.mallory)
+            try await club.blog.posts.remove(club.id, as: club.carol)
+            _ = try await club.post("Rehearsal", in: club.group.topic, replacing: club.id, as: club.bob)
+            #expect(try await club.heard(by: "mallory").map { $0.prefix { $0 != "," } } == ["Cancelled: Rehearsal"])
+        }
+    }
+
     @Test("A re-draft also withdraws an owner's cancellation")
     func redraftOfCancelled() async throws {
         try await TestRehearsal.use { club in
             try await club.blog.events.setCancelled(true, club.id, as: club.bob)
             try await club.blog.posts.remove(club.id, as: club.carol)
-            _ = try await club.post("Rehearsal", in: club.group.topic, isCopy: true, as: club.carol)
+            _ = try await club.post("Rehearsal", in: club.group.topic, replacing: club.id, as: club.carol)
             #expect(
                 try await club.heard(by: "mallory").map { $0.prefix { $0 != "," } } == [
                     "No longer cancelled: Rehearsal"

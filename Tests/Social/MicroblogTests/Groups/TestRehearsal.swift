@@ -76,11 +76,13 @@ struct TestRehearsal {
     }
 
     /// Posts an event at the time of the rehearsal. Without a topic, it is public.
-    func post(_ title: String, in topic: String?, isCopy: Bool = false, as user: SignedInUser) async throws -> TupleID {
+    func post(_ title: String, in topic: String?, replacing former: TupleID? = nil, as user: SignedInUser) async throws
+        -> TupleID
+    {
         var draft = Draft(message: title, topic: topic)
         let occasion = Occasion(
             start: EventTime(start, offsetMinutes: 60), end: nil, zone: "Europe/Berlin", place: "Hall", isWeekly: false)
-        (draft.details.question, draft.isCopy) = (.event(EventPlan(occasion)), isCopy)
+        (draft.details.question, draft.replacedEvent) = (.event(EventPlan(occasion)), former)
         return try await blog.posts.post(draft, as: user)
     }
 

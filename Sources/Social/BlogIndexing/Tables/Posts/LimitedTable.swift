@@ -48,7 +48,6 @@ package struct LimitedTable {
     private let named = StoredSharedValues<AccountName>()
     /// The news posts of each event.
     private let news = StoredLists()
-    private let newsOfDeletions = StoredLists()
 
     var isEmpty: Bool { rows.isEmpty }
 
@@ -68,7 +67,6 @@ package struct LimitedTable {
                 if old.details == DetailsTable.unshared, let event = details[old.details, id]?.news?.event {
                     news.set(id, in: event, isPresent: false)
                 }
-                if old.isForListeners { newsOfDeletions.set(id, isPresent: false) }
                 topics.remove(old.topic)
                 details.remove(old.details, id)
                 for name in old.hasAudience ? audiences[id] ?? [] : [] { named.remove(named.number(of: name)) }
@@ -78,7 +76,6 @@ package struct LimitedTable {
             for name in newValue.audience { named.add(name) }
             if !newValue.audience.isEmpty { audiences[id] = newValue.audience }
             if let event = newValue.details.news?.event { news.set(id, in: event, isPresent: true) }
-            if newValue.details.news?.isOfDeletion == true { newsOfDeletions.set(id, isPresent: true) }
             let visibility = Self.visibilities.firstIndex(of: newValue.visibility) ?? 0
             rows[id] = Row(
                 tuple: newValue.tuple, topic: topics.add(newValue.topic), details: details.add(newValue.details, id),
@@ -112,9 +109,6 @@ package struct LimitedTable {
         }
         return found
     }
-
-    /// The news posts of deleted events.
-    var deletions: StoredList { newsOfDeletions.list() }
 
     func details(of id: TupleID) -> PostDetails? { rows[id].flatMap { details[$0.details, id] } }
 
