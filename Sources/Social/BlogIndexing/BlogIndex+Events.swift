@@ -8,6 +8,7 @@ extension BlogIndex.State {
     /// Applies events together with their `FanOut`.
     /// - Parameter changes: gets those that open pages and streams may show.
     func apply(_ events: ArraySlice<Event>, changes: inout [BlogChange]) {
+        endedPolls.noteEnds()
         fanOut.gather()
         for event in events {
             newNotifications.begin()
@@ -121,6 +122,8 @@ extension BlogIndex.State {
             members.set(access, id, isPresent: isPresent)
         } else if let choice = PreviewChoice(fields) {
             previews.set(choice, id, isPresent: isPresent)
+        } else if let result = PollResult(fields) {
+            polls.set(result, id, isPresent: isPresent)
         } else if let refusal = CollectionRefusal(fields) {
             personal.changeCollectionMarks { $0.refusals.set(refusal, id, isPresent: isPresent) }
         } else if let update = CollectionUpdate(fields) {

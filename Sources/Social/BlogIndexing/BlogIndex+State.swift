@@ -128,6 +128,7 @@ extension BlogIndex.State {
     package var threads: Threads { Threads(state: self) }
     package var timelines: Timelines { Timelines(state: self) }
     package var topicLists: TopicLists { TopicLists(state: self) }
+    package var endedPolls: EndedPolls { EndedPolls(state: self) }
     package var topicRules: TopicRules { TopicRules(state: self) }
     package var voteCounts: VoteCounts { VoteCounts(state: self) }
 }

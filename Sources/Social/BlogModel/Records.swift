@@ -42,6 +42,7 @@ package enum Records {
         ProviderVisit.layout.shape,
         SecretVersion.layout.shape,
         PostRemains.layout.shape,
+        PollResult.layout.shape,
         NewsPause.layout.shape,
         TopicClosing.layout.shape,
         FollowersOnlyChange.layout.shape,

@@ -152,6 +152,7 @@ extension AccountService {
     /// Carries out the `DeletionRule` of every kind of record. This may run repeatedly, and at several servers at once.
     private func forget(_ name: AccountName) async throws {
         try await shutOut(name)
+        try await PollResults(database: database).storeMissing(withVoteBy: name)
         // Until the site federates, the spaces of federation may belong to programs.
         let federates = index.read { $0.federation.setting != nil }
         let shapes = Records.all.filter { federates || !FederationSpaces.all.contains($0.space) }

@@ -90,6 +90,7 @@ extension FederationService {
 
     /// Deletes the posts, likes and follows of a remote account.
     package func deleteData(of name: AccountName) async throws {
+        try await PollResults(database: database).storeMissing(withVoteBy: name)
         for stored in try await database.readAll(
             PostTuple.layout.template([.author: .name(name)]), from: BlogSpaces.limited)
         {

@@ -22,6 +22,7 @@ package struct PostCleanUp: BlogService {
         if !canUndo {
             for (template, space) in OwnedLayout.templates(about: remains.post) { try await remove(template, space) }
             try await remove(GroupPin.template(post: remains.post), BlogSpaces.settings)
+            try await remove(PollResult.template(post: remains.post), BlogSpaces.settings)
         }
         try await pictures.expire(remains.pictures, of: remains.post, by: remains.author, after: picturesStay)
         if !canUndo {

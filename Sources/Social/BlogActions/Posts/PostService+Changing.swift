@@ -11,7 +11,7 @@ import TupleSpace
 /// Changes to existing posts.
 extension PostService {
     /// The post keeps its id and place, and its earlier versions stay readable.
-    /// Whatever `details` says, an event keeps its plan, and no other post becomes an event.
+    /// Whatever `details` says, an event keeps its plan, and no other post becomes an event. An ended poll stays, too.
     package func edit(_ id: TupleID, _ message: String, _ details: PostDetails, as user: SignedInUser) async throws {
         try await writer.retryingOnConflict {
             let (post, right) = try await authored(id, by: user)
@@ -21,6 +21,11 @@ extension PostService {
                 details.question = .event(plan)
             } else if details.event != nil {
                 throw BlogError(.invalid, "A post cannot become an event. Post a new event instead.")
+            } else if let poll = post.details.poll, poll.end <= clock.now {
+                guard details.poll?.options ?? poll.options == poll.options else {
+                    throw BlogError(.invalid, "This poll is over.")
+                }
+                details.question = .poll(poll)
             }
             guard let new = try await edited(post, message, details, as: user) else { return }
             let news = try await EventAnnouncer(database: database).update(renaming: new)

@@ -71,13 +71,23 @@ extension PostService {
         return nil
     }
 
-    /// Notifies people of polls that have ended, until the task is cancelled.
+    /// Notifies people of polls that have ended, and stores their results, until the task is cancelled.
     package func endPolls() async {
+        let results = PollResults(database: database)
+        var nextSearch = ContinuousClock.now
         while !Task.isCancelled {
             // Polls end here a second late, because votes from the last moment may still be on their way.
             if let now = clock.certainNow {
                 index.endPolls(upTo: now - .seconds(1))
                 if let ended = index.takeEndedPolls() { federation.sendTotalsSoon(of: ended) }
+                if index.isServing {
+                    let searches = nextSearch <= .now
+                    if searches { nextSearch = .now + .seconds(60) }
+                    await log.attempt(to: "store the result of a poll") {
+                        try await results.storeJustEnded()
+                        if searches { try await results.storeMissing() }
+                    }
+                }
             }
             await Task.pause(for: .seconds(1))
         }

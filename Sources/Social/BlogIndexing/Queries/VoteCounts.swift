@@ -11,11 +11,21 @@ package struct VoteCounts {
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
     func isCounted(in question: PostQuestion, of post: TupleID) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: question, of: post), state.audiences.isForAllMembers(post))
+        if let result = storedResult(of: question, in: post) {
+            return { isGiven($0) && !result.uncounted.contains($0.id) }
+        }
+        let atEnd = state.polls.countedAtEnd[post].flatMap { $0.end == question.end ? $0.votes : nil } ?? []
         // People who have left the site will not come.
         let absent = if case .event = question { state.accounts.formerMembers } else { Set<AccountName>() }
         return { vote in
-            isGiven(vote) && !absent.contains(vote.by) && (isForAll || state.access(for: .member(vote.by)).allows(post))
+            guard isGiven(vote), !absent.contains(vote.by) else { return false }
+            return isForAll || atEnd.contains(vote.id) || state.access(for: .member(vote.by)).allows(post)
         }
+    }
+
+    private func storedResult(of question: PostQuestion, in post: TupleID) -> PollResult? {
+        guard case .poll(let poll) = question else { return nil }
+        return state.endedPolls.result(of: poll, in: post)
     }
 
     /// The same test, without the check that the voter may read the post now.
@@ -46,10 +56,15 @@ package struct VoteCounts {
             }
             return results
         }
-        var results =
-            state.audiences.isForAllMembers(post)
-            ? state.polls.cache.results(
-                of: question, in: post, by: author, formerMembers: state.accounts.formerMembers, count) : count()
+        var results = QuestionResults(question)
+        if let stored = storedResult(of: question, in: post) {
+            (results.votes, results.voters) = (stored.votes, stored.voters)
+        } else if state.audiences.isForAllMembers(post) {
+            results = state.polls.cache.results(
+                of: question, in: post, by: author, formerMembers: state.accounts.formerMembers, count)
+        } else {
+            results = count()
+        }
         if let reader, let own = state.polls.vote(in: post, by: reader), isCounted(own) {
             results.ownChoices = own.choices
         }

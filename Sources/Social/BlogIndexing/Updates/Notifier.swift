@@ -166,6 +166,7 @@ struct Notifier {
                     state.eventNotifier.reportLastEdit(of: post, by: author, at: end)
                     continue
                 }
+                state.endedPolls.noteEnd(end, of: post)
                 notifyOfEnd(end, ofPollIn: post)
                 if state.federation.isOn, state.federation.posts[post] == nil,
                     now.since(end) < BlogLimits.finalTotalsWindow

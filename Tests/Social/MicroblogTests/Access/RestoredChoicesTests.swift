@@ -17,7 +17,7 @@ struct RestoredChoicesTests {
     private static let forgettable: [String: [String]] = [
         "is part of a post, or a reaction to one": [
             "media", "boost", "closed-boost", "details", "edit", "favourite", "quote", "reply", "vote", "old link",
-            "picture removed", "picture shown",
+            "picture removed", "picture shown", "poll result",
         ],
         "arranges what its readers may see anyway": [
             "announced post", "bookmark", "featured-topic", "group pin", "list", "list-member", "note", "pin", "topic",

@@ -14,6 +14,10 @@ package final class PollTable: IndexTable {
     @exclusivity(unchecked) private var ended: [TupleID: WallTime] = [:]
     /// The same polls, for as long as their final totals may be sent. A server may stop before it has sent them.
     private let over = PollEnds()
+    /// The stored results of ended polls, by post, each with the id of its tuple.
+    @exclusivity(unchecked) private(set) var results: [TupleID: (id: TupleID, result: PollResult)] = [:]
+    /// The ids of the votes that counted when a poll ended, until its result is stored.
+    @exclusivity(unchecked) private(set) var countedAtEnd: [TupleID: (end: WallTime, votes: Set<TupleID>)] = [:]
     let events = EventAgenda()
     /// The newest date of each weekly event, by `EventPlan.nextDateDue`.
     let series = PollEnds()
@@ -42,6 +46,17 @@ package final class PollTable: IndexTable {
         over.set(end, of: post, isPresent: true)
     }
 
+    func note(counted votes: Set<TupleID>, in post: TupleID, at end: WallTime) { countedAtEnd[post] = (end, votes) }
+
+    func set(_ result: PollResult, _ id: TupleID, isPresent: Bool) {
+        if isPresent {
+            results[result.post] = (id, result)
+            countedAtEnd[result.post] = nil
+        } else if results[result.post]?.id == id {
+            results[result.post] = nil
+        }
+    }
+
     /// Forgets the polls that have ended by this time.
     func forgetEnds(upTo time: WallTime) {
         for (post, end) in over.due(at: time, limit: .max) { over.set(end, of: post, isPresent: false) }
@@ -64,7 +79,10 @@ package final class PollTable: IndexTable {
             votes[vote.post, default: [:]][vote.by] = vote
         } else if former?.id == vote.id {
             votes[vote.post]?[vote.by] = nil
-            if votes[vote.post]?.isEmpty ?? false { votes[vote.post] = nil }
+            if votes[vote.post]?.isEmpty ?? false {
+                votes[vote.post] = nil
+                countedAtEnd[vote.post] = nil
+            }
         }
     }
 
