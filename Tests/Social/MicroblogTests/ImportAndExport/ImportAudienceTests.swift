@@ -1,7 +1,9 @@
-import Microblog
+import BlogStore
 import Testing
+import TupleSpace
 
 @testable import AccountArchives
+@testable import Microblog
 @testable import MicroblogFixtures
 
 @Suite("The readers of imported posts")
