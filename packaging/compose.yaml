@@ -40,7 +40,7 @@ x-settings: &settings
   # The announced ports are those of the host. In a container, the pages are always at this one.
   STARLING_WEB: http://localhost:7480
 
-# Only this machine reaches the ports, because everybody may read and write until the first account exists.
+# Only this machine reaches the ports, because they have no TLS. Put a proxy before them.
 services:
   starling-a:
     <<: *server
