@@ -39,6 +39,8 @@ def start_site(cluster: Cluster, root: CleanRoot) -> None:
 
 def member(cluster: Cluster, name: str, role: str) -> Person:
     cluster.operate("admin", "user", "create", name, "--role", role, given=f"{PASSWORD}\n")
+    if role == "admin":
+        cluster.operate("admin", "access", "open")
     person = Person(cluster.servers["a"])
     person.enter("/login", name)
     return person

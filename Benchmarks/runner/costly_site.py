@@ -60,6 +60,8 @@ class CostlySite:
     def sign_up(self, name: str, role: str = "user") -> str:
         """Creates an account, and returns its token."""
         self.cluster.planned.operate("admin", "user", "create", name, "--role", role, given=PASSWORD)
+        if role == "admin":
+            self.cluster.planned.operate("admin", "access", "open")
         return str(self.send("/api/starling/keys", {"name": name, "password": PASSWORD})["token"])
 
     def fill(self) -> None:

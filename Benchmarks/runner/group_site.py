@@ -31,6 +31,8 @@ class GroupSite:
 
     def sign_up(self, name: str) -> str:
         self.cluster.planned.operate("admin", "user", "create", name, "--role", "admin" if name == OWNER else "user", given=PASSWORD)
+        if name == OWNER:
+            self.cluster.planned.operate("admin", "access", "open")
         return str(ask(f"{self.url}/api/starling/keys", {"name": name, "password": PASSWORD})["token"])
 
     def cookie(self, name: str) -> str:

@@ -40,6 +40,7 @@ class TapsSite:
         cluster.wait_ready()
         self.server = next(iter(cluster.planned.servers.values()))
         cluster.planned.operate("admin", "user", "create", ADMIN, "--role", "admin", given=PASSWORD)
+        cluster.planned.operate("admin", "access", "open")
         cluster.planned.operate("admin", "sign-up", "open")
         self.admin = self.enter("/login", ADMIN)
         self.reader, *self.others = (self.enter("/signup", name) for name in (READER, *OTHERS))

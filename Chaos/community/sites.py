@@ -62,6 +62,7 @@ def create_members(cluster: Cluster, community: Community) -> None:
 
     for member in (*AUTHORS, FOLLOWER):
         cluster.plain.operate("admin", "user", "create", member, "--role", "admin" if member == ADMIN else "user", given=PASSWORD + "\n")
+    cluster.plain.operate("admin", "access", "open")
     for session, member in SESSIONS.items():
         until(f"{member} signs in", partial(sign_in, session, member))
     for member in (*AUTHORS, FOLLOWER):

@@ -93,7 +93,7 @@ class Servers:
         address = self.network.address(name)
         server = Server(self.cluster.program, self.directory, name, address, 7440)
         server.data, server.prefix = self.data(name), self.network.words(name, [])
-        options = ["--open", "--snapshot-entries", "5000", "--segment-mebibytes", "1", "--transport", self.transport, *self.more_arguments]
+        options = ["--anyone-can-write", "--snapshot-entries", "5000", "--segment-mebibytes", "1", "--transport", self.transport, *self.more_arguments]
         variables = {
             "LD_PRELOAD": str(self.faults),
             "SYNC_MILLISECONDS": str(self.path(f"sync-{name}")),

@@ -61,6 +61,7 @@ class Site:
         self.process = server.start(*pages.split(), *options)
         server.wait_until_ready()
         self.admin("user create ada --role admin", given=PASSWORD)
+        self.admin("access open")
         key = run("curl", "-fsS", "-F", "name=ada", "-F", f"password={PASSWORD}", f"{self.url}/api/starling/keys")
         self.token = json.loads(key)["token"]
         self.admin("federation on")

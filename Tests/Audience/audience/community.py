@@ -31,6 +31,7 @@ class Community:
         cluster.start(options=["--no-request-limits", "--password-rounds", "10", *options])
         cluster.wait()
         cluster.operate("admin", "user", "create", "keeper", "--role", "admin", given=PASSWORD + "\n")
+        cluster.operate("admin", "access", "open")
         cluster.operate("admin", "sign-up", "open")
         # Previews ignore `outgoing-host`, so their requests would leave this machine.
         cluster.operate("admin", "site", "--link-previews", "off")

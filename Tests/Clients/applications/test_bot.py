@@ -73,6 +73,7 @@ class BotTests(unittest.TestCase):
         for name in ("ada", "bot", "member", "fan", "robot"):
             cls.cluster.operate("admin", "user", "create", name, "--role", "admin" if name == "ada" else "user", given=PASSWORD)
             cls.keys[name] = cls.api("visitor", "POST", "starling/keys", name=name, password=PASSWORD)["token"]
+        cls.cluster.operate("admin", "access", "open")
         cls.ids = {name: cls.api(name, "GET", "v1/accounts/verify_credentials")["id"] for name in cls.keys}
         cls.api("member", "POST", f"v1/accounts/{cls.ids['ada']}/follow")
         cls.api("fan", "POST", f"v1/accounts/{cls.ids['bot']}/follow")

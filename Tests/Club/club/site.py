@@ -52,6 +52,7 @@ class Site:
         self.options = ["--no-request-limits", "--password-rounds", "10", "--public-address", address, *push.options]
         self.revive()
         cluster.operate("admin", "user", "create", ADMIN, "--role", "admin", given=PASSWORD + "\n")
+        cluster.operate("admin", "access", "open")
         cluster.operate("admin", "sign-up", "open")
         # Previews ignore `outgoing-host`, so their requests would leave this machine.
         cluster.operate("admin", "site", "--link-previews", "off")

@@ -23,6 +23,7 @@ class Visitor:
     def __init__(self, cluster):
         self.cluster = cluster
         cluster.program.must("admin", "user", "create", "ada", "--role", "admin", *cluster.connection(operator=True), given=PASSWORD + "\n")
+        cluster.operate("admin", "access", "open")
         signed_in = {"name": "ada", "password": PASSWORD}
         key = cluster.ask("POST", "/api/starling/keys", signed_in)[1]["token"]
         browser = Browser(cluster.servers["a"].request)

@@ -49,6 +49,7 @@ class Site:
         self.names = NameServer(NAME)
         self.start_servers()
         self.cluster.operate("admin", "user", "create", "ada", "--role", "admin", given=PASSWORD + "\n")
+        self.cluster.operate("admin", "access", "open")
         self.token: str = self.ask("a", "/api/starling/keys", {"name": "ada", "password": PASSWORD}).json()["token"]
 
     def become_visitor(self) -> None:
@@ -71,7 +72,7 @@ class Site:
         run("mount", "--bind", CERTIFICATE, "/etc/ssl/certs/ca-certificates.crt")
         addresses = {machine: (self.network.address(machine), 7440) for machine in MACHINES}
         self.cluster = servers.Cluster(servers.Program(self.program, FOLDER), FOLDER, addresses=addresses)
-        options = f"--open --password-rounds 10 --http *:443 --public-address {ADDRESS}"
+        options = f"--anyone-can-write --password-rounds 10 --http *:443 --public-address {ADDRESS}"
         for machine, server in self.cluster.servers.items():
             server.prefix = self.network.words(machine, [])
             server.start(*options.split(), "--web-certificate", CERTIFICATE, "--web-certificate-key", KEY)

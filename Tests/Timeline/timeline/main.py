@@ -42,6 +42,7 @@ def run(program: Program, browser: Browser, seed: int, story: list[str]) -> None
         cluster.wait()
         for name in (*NAMES, READER):
             cluster.operate("admin", "user", "create", name, "--role", "user" if name == READER else "admin", given=PASSWORD + "\n")
+        cluster.operate("admin", "access", "open")
         server = cluster.servers["a"]
         base = f"http://{server.host}:{server.web_port}"
         authors = Authors(base, random, story)
