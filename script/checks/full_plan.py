@@ -14,6 +14,8 @@ PROGRAMS = ("build/programs",)
 FRAMING_SEEDS = 300
 # script/verify has these examples, because `clients/guarantees/outage` and the programmer's tutorial show the same in less time.
 SLOW_APPLICATIONS = ("bot", "invoices")
+# These sites share the routes. script/verify asks all routes at each, and has the other ways to make a site.
+PRIVACY_WAYS = ("setup", "container", "recorded")
 
 
 def python_tests(name: str, folder: str, top: str = "", files: str = "test*.py") -> Job:
@@ -83,6 +85,8 @@ def server_jobs() -> list[Job]:
     }
     jobs = [Job(name, command, needs=PROGRAMS) for name, command in commands.items()]
     jobs.append(Job("audience/series", f"Tests/Audience/run {PROGRAM} --part series", needs=PROGRAMS, kind=Kind.WAITING))
+    ways = " ".join(f"--way {way}" for way in PRIVACY_WAYS)
+    jobs.append(Job("privacy/quick", f"Tests/Privacy/run {PROGRAM} --quick {ways}", needs=PROGRAMS))
     jobs.append(Job("problems/quick", f"Tests/Problems/run {PROGRAM} --part quick --jobs 4", needs=PROGRAMS, is_timed=True))
     return jobs + [short_plan.compatibility_job(part, PROGRAMS) for part in parts_of("Tests/Compatibility/run")]
 

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -14,6 +15,10 @@ class Requirement:
 
 
 ROOT = Requirement(os.geteuid() == 0, "root: run sudo --preserve-env=PATH,STARLING_RELEASES script/verify")
+OWN_NETWORK = Requirement(
+    subprocess.run([Path(__file__).with_name("isolated"), "true"], capture_output=True, check=False).returncode == 0,
+    "a network namespace: allow user namespaces, or run as root",
+)
 
 
 def released_program(commit: str) -> Requirement:

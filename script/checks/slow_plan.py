@@ -8,7 +8,7 @@ import full_plan
 import short_plan
 import swift_tests
 from job import Job, Kind, parts_of
-from requirements import ROOT, Requirement, conda_program, released_program
+from requirements import OWN_NETWORK, ROOT, Requirement, conda_program, released_program
 
 PROGRAM = ".build/release/starling"
 RELEASE = ("build/release",)
@@ -83,6 +83,16 @@ def server_jobs() -> list[Job]:
         for name, check in (("upgrade", "run"), ("same-state", compare)):
             command = f'old=$({UNPACK} {commit}) && Tests/Compatibility/{check} {PROGRAM} --old-program "$old"'
             jobs.append(Job(f"{name}/{commit}", command, needs=RELEASE, requires=(released_program(commit),), has_tests=True))
+    return jobs
+
+
+def privacy_jobs() -> list[Job]:
+    run, former = f"Tests/Privacy/run {PROGRAM}", "4c33021f"
+    jobs = [Job(f"privacy/{way}", f"{run} --way {way}", needs=RELEASE, requires=(OWN_NETWORK,)) for way in parts_of("Tests/Privacy/run")]
+    # That release is the last whose default sites were not private.
+    for way in ("upgrade-page", "upgrade-command"):
+        command = f'old=$({UNPACK} {former}) && {run} --way {way} --old-program "$old"'
+        jobs.append(Job(f"privacy/{way}", command, needs=RELEASE, requires=(OWN_NETWORK, released_program(former))))
     return jobs
 
 
@@ -183,6 +193,7 @@ def jobs() -> list[Job]:
         *computing_jobs(),
         *jobs_with_own_builds(),
         *server_jobs(),
+        *privacy_jobs(),
         *problem_jobs(),
         *full_plan.manual_jobs(PROGRAM, RELEASE, for_admins=True),
         *network_jobs(),

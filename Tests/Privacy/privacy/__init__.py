@@ -1,0 +1,1 @@
+"""Checks that a site with default settings shows nothing to outsiders: see README.md."""
