@@ -23,10 +23,9 @@ extension AccountService {
 
     /// Whether this server joins older ones that still obey strangers, and its operator has not decided about those.
     package func awaitsChoiceAboutStrangers() async throws -> Bool {
-        guard mayAwaitAdmin, index.isServing, !database.upgrade.offers(.refusingStrangers), try await !hasAccounts(),
-            case .tokens(let tokens, _) = try await admin.ask(.tokens(after: nil, limit: 1), consistency: .local).reply
+        guard mayAwaitAdmin, index.isServing, !database.upgrade.offers(.refusingStrangers), try await !hasAccounts()
         else { return false }
-        return tokens.isEmpty
+        return try await !hasProgramTokens()
     }
 
     /// Makes the first account, which is an admin's. From then on, people need an account to write.

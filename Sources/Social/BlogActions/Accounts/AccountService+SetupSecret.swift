@@ -27,6 +27,13 @@ extension AccountService {
         for token in try await setupTokens() { _ = try await admin.removeToken(token.digest) }
     }
 
+    /// Whether an operator has made a token, as far as this server knows. It examines the first page, which has more than all servers' secrets.
+    func hasProgramTokens() async throws -> Bool {
+        let reply = try await admin.ask(.tokens(after: nil, limit: 100), consistency: .local).reply
+        guard case .tokens(let tokens, _) = reply else { return false }
+        return tokens.contains { !$0.user.hasPrefix(Self.founder) }
+    }
+
     private func setupTokens() async throws -> [TokenRecord] {
         try await admin.allTokens().filter { $0.user.hasPrefix(Self.founder) }
     }

@@ -16,7 +16,8 @@ struct ReportingPages: PageArea {
 
     private func addReportPerson(to routes: inout Routes) {
         viewers.onPage(&routes, "/users/:user/report", needs: .user) { context, viewer, _ in
-            Response.form(await reportForm(about: try accounts.addressedAccount(context, for: viewer.user?.reader), viewer))
+            Response.form(
+                await reportForm(about: try accounts.addressedAccount(context, for: viewer.user?.reader), viewer))
         }
         routes.on(.post, "/users/:user/report") { context in
             let (form, viewer, user) = try await forms.submitted(context)

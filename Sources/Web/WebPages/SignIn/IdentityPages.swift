@@ -116,7 +116,9 @@ package struct IdentityPages: PageArea {
             page.provider = signInForms.link(to: provider, back: "/", say)
             page.paragraphs.append(say("Link your account to \(provider.label) first, and then try again."))
         } else {
-            page.problem = say("None of your ways of signing in works now. Ask for a link: \(signInForms.helpers(say))")
+            page.problem = say(
+                "None of your ways of signing in works now. Ask for a link: \(signInForms.helpers(say, isForMember: true))"
+            )
         }
         return page
     }

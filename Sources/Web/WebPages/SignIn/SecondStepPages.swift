@@ -121,7 +121,9 @@ struct SecondStepPages: PageArea {
         }
         form.help = .init(
             question: say("Locked out?"),
-            html: HTML(text: say("An admin can remove your second factors. Ask: \(signInForms.helpers(say))")))
+            html: HTML(
+                text: say(
+                    "An admin can remove your second factors. Ask: \(signInForms.helpers(say, isForMember: true))")))
         return form
     }
 

@@ -86,10 +86,13 @@ struct SignInForms: PagePart {
     }
 
     /// The people who can help users that cannot sign in.
-    func helpers(_ say: Language) -> String {
+    /// - Parameter isForMember: whether the reader has proved to be a member. Visitors get only the names of public admins.
+    func helpers(_ say: Language, isForMember: Bool = false) -> String {
         let contact = site.current.contact
         guard contact.isEmpty else { return contact }
-        let admins = accounts.admins.prefix(3).map { "@\($0.name)" }
+        let admins = accounts.admins.filter { isForMember || accounts.isKnown($0, to: nil) }.prefix(3).map {
+            "@\($0.name)"
+        }
         return admins.isEmpty || access.isClosed
             ? say("the people who run this place") : admins.joined(separator: ", ")
     }
