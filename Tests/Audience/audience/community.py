@@ -49,6 +49,12 @@ class Community:
         for name, person in self.people.items():
             if name in FOLLOWERS and person is not writer:
                 person.api("POST", f"/api/v1/accounts/{writer.id}/follow")
+        # The pages offer *Followers only* only to people who approve their followers.
+        writer.api("PATCH", "/api/v1/accounts/update_credentials", locked=True)
+
+    def approve_follower(self, writer: Person) -> None:
+        (follower,) = wait_until(lambda: writer.api("GET", "/api/v1/follow_requests"), "a follow waits")
+        writer.api("POST", f"/api/v1/follow_requests/{follower['id']}/authorize")
 
     def add_topics(self) -> None:
         form = self.admin.form("/admin/topics", "/admin/topics")
@@ -79,6 +85,7 @@ class Community:
         for name in WRITERS:
             follow = CONTEXT | {"id": f"{actor}/{name}", "type": "Follow", "actor": actor, "object": f"https://{HOST}/users/{name}"}
             instances.deliver(self.server, follow)
+            self.approve_follower(self.people[name])
         wait_until(lambda: instances.received(REMOTE_FOLLOWER).count('"Accept"') >= len(WRITERS), "the follows are accepted", 60)
         for person in sorted(REMOTE):
             self.admin.api("GET", f"/api/v2/search?resolve=true&q={quote('@' + person)}")

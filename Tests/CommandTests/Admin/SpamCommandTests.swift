@@ -11,6 +11,7 @@ struct SpamCommandTests {
             }
             _ = try await cluster.run(["tuple", "write", "blog", #"["bob","news","Free coins"]"#])
             _ = try await run("user", "create", "ada", "--role", "admin", input: AppUser.password)
+            _ = try await run("access", "open")
             _ = try await run("user", "create", "bob", input: AppUser.password)
             let doubtful = try await run("spam", "rules", "--words-from", "-", input: "casino*\n")
             #expect(doubtful.code != 0 && doubtful.errors.contains("give --yes"), "\(doubtful)")

@@ -210,7 +210,7 @@ def post_video(browser, page):
 
     plain = browser.new_context(**PHONE, java_script_enabled=False, storage_state=page.context.storage_state()).new_page()
     plain.goto(f"{HERE}/compose")
-    for option, words in (("private", "Only your followers"), ("public", "Anyone on the Internet")):
+    for option, words in (("direct", "Only people whom you mention"), ("public", "Anyone on the Internet")):
         plain.locator("#visibility").select_option(option)
         expect(plain.locator(".readers p:visible")).to_contain_text(words)
     plain.get_by_label("Attach a file").click()

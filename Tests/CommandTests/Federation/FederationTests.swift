@@ -23,6 +23,7 @@ struct FederationTests {
                 ["admin", "user", "create", name, "--role", role], input: AppUser.password)
             try #require(made.code == 0, "\(made.errors)")
         }
+        try #require(try await cluster.run(["admin", "access", "open"]).code == 0)
         // The servers tell their address a moment after the first account was made.
         let on = try await cluster.run(["admin", "federation", "on"])
         try #require(on.code == 0, "\(on.errors)")

@@ -15,6 +15,7 @@ struct AccountCommandTests {
                 ["admin", "user", "create", "alice", "--role", "admin"], input: password + "\n")
             #expect(first.code == 0 && first.output.contains("alice has an account now, as admin"), "\(first.errors)")
             #expect(try await cluster.run(["admin", "user", "create", "bob"], input: password).code == 0)
+            try #require(try await cluster.run(["admin", "access", "open"]).code == 0)
 
             // Nobody, by the first clients' door, by the tuplespace's, by the command line.
             for (method, path, body) in [

@@ -157,11 +157,13 @@ def weekly_in_apps() -> None:
     source = a.status_source(event)["text"]
     assert "weekly" not in a.status_update(event, source)["content"]
     poll = a.make_poll([option["title"] for option in a.poll(event)["options"]], expires_in=86_400)
+    # The notices about other series at the same time must stay.
+    others = alice.get("/notifications").text.count("no longer repeats")
     a.status_delete(event)
-    assert "no longer repeats" in alice.get("/notifications").text
+    assert alice.get("/notifications").text.count("no longer repeats") > others
     form = f"/events/{a.status_post(source, poll=poll)['id']}/edit"
     assert alice.form(form, form).fields["weekly"] == "yes"
-    assert "no longer repeats" not in alice.get("/notifications").text
+    assert alice.get("/notifications").text.count("no longer repeats") == others
 
 
 @function

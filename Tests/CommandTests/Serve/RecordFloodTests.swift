@@ -35,6 +35,7 @@ import Waiting
                     ["admin", "user", "create", name, "--role", role], input: AppUser.password + "\n")
                 try #require(made.code == 0, "\(made)")
             }
+            try #require(try await cluster.run(["admin", "access", "open"]).code == 0)
             let bob = try await FloodingMember(cluster)
             // The latest state must then carry all records to the restored site.
             try #require(try await cluster.run(["operator", "snapshot", "save", "--out", "backup"]).code == 0)

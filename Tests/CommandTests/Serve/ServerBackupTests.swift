@@ -32,6 +32,7 @@ import Waiting
             try #require(made.code == 0, "\(made.errors)")
             let other = try await cluster.run(["admin", "user", "create", "bob"], input: Self.password + "\n")
             try #require(other.code == 0, "\(other.errors)")
+            try #require(try await cluster.run(["admin", "access", "open"]).code == 0)
             _ = try await browse(cluster, "/login", ["name=ann", "password=\(Self.password)"])
             let token = try #require(
                 try await browse(cluster, "/account").firstMatch(of: #/name="token" value="([^"]+)"/#)?.1)

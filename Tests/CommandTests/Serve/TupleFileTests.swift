@@ -127,7 +127,10 @@ import Waiting
             let early = try await Program.run(salvage, in: cluster.directory)
             #expect(early.code == 1 && early.errors.contains("stop its server first"), "\(early)")
             let create = ["admin", "user", "create", "ann", "--role", "admin"]
-            if hasAccount { try #require(try await cluster.run(create, input: "wet paper boats 77\n").code == 0) }
+            if hasAccount {
+                try #require(try await cluster.run(create, input: "wet paper boats 77\n").code == 0)
+                try #require(try await cluster.run(["admin", "access", "open"]).code == 0)
+            }
             cluster.kill("a")
             try damage("a", cluster)
             func contents() throws -> [Data?] {

@@ -28,7 +28,7 @@ class Nights(Season):
 
     def last_trial(self) -> float:
         """When a trial restore last succeeded, in seconds since 1970."""
-        texts = (self.cluster.ask("GET", "/metrics", server=name)[1] for name in self.cluster.names)
+        texts = (self.cluster.ask("GET", "/metrics", None, self.authorization("ada"), server=name)[1] for name in self.cluster.names)
         pattern = r"^starling_last_trial_restore_timestamp_seconds\S* (\S+)$"
         return max((float(time) for text in texts for time in re.findall(pattern, text, re.MULTILINE)), default=0)
 

@@ -56,6 +56,7 @@ class Site(ExitStack):
             self.start(*(name for name, server in self.servers.items() if server.has_ended()))
             self.cluster.wait()
             self.cluster.operate("admin", "user", "create", "ada", "--role", "admin", given=PASSWORD + "\n")
+            self.cluster.operate("admin", "access", "open")
             self.cluster.operate("admin", "mail", "set", *self.mail.options, given=mail_server.PASSWORD + "\n")
             self.admins.append(self.listener("ada"))
 

@@ -6,8 +6,8 @@ import Testing
 struct IndexFormatTests {
     /// Renaming or reordering a stored table changes the format. Every server then rebuilds its index at the upgrade,
     /// which takes minutes on a large site. If that is intended, say so in the change log, and change this number.
-    @Test("is the one that release 0.6.0 writes")
+    @Test("is the one that release 0.7.0 writes")
     func format() {
-        #expect(IndexStore.format == 0xdc37_3c8a_3325_56f2)
+        #expect(IndexStore.format == 0x7034_aee9_188c_2283)
     }
 }

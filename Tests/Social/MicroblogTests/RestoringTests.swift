@@ -144,7 +144,7 @@ struct RestoringTests {
     func programAccess() async throws {
         let closed: [Value] = [.string("spaces of programs"), .string("closed")]
         try await TestMicroblog.use { test in
-            _ = try await test.store.acting(as: .operator).setPolicy(BlogPolicies.fallback, of: nil)
+            #expect(try await !test.microblog.programAccess.isClosed())
             try await restore(test) { later in
                 later.safeguards.append(closed)
             } _: { blog in

@@ -1,4 +1,5 @@
 @testable import BlogIndexing
+import BlogStore
 import Foundation
 import InputFiles
 @testable import Microblog
@@ -54,6 +55,8 @@ struct TestMicroblog {
         defer { following.cancel() }
         try await eventually("the index is there") { test.microblog.index.isServing }
         _ = try await test.microblog.accounts.setUp(name: "alice", password: password, access: .open)
+        // Members may use other spaces, too.
+        _ = try await test.store.acting(as: .operator).setPolicy(BlogPolicies.fallback, of: nil)
         for name in ["bob", "carol", "mallory"] as [AccountName] {
             _ = try await test.microblog.accounts.create(name: name, password: password, role: .user, by: "a test")
         }

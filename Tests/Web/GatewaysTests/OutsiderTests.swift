@@ -31,7 +31,7 @@ struct OutsiderTests {
                 for path in paths {
                     #expect(try await club.client.get(path).status == (isKnown ? 200 : 404), "\(path)")
                 }
-                for path in ["/about", "/directory", "/api/v2/instance", "/api/v2/search?q=zen"] {
+                for path in ["/about", "/login", "/signup", "/directory", "/api/v2/instance", "/api/v2/search?q=zen"] {
                     #expect(try await club.client.get(path).body.contains("zenobia") == isKnown, "\(path)")
                 }
                 #expect(try await visit("instance", club)["stats"]?["user_count"]?.integer == (isKnown ? 1 : 0))

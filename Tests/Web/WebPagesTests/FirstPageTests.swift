@@ -13,7 +13,7 @@ struct FirstPageTests {
             if let choice { form.append(("access", choice)) }
             let reply = try await alice.send("/setup", form)
             #expect(reply.status == 303)
-            #expect(try await alice.get("/admin/access").body.contains("value=\"\(choice ?? "open")\" checked"))
+            #expect(try await alice.get("/admin/access").body.contains("value=\"\(choice ?? "members")\" checked"))
             #expect(try await client.get("/").status == (choice == "closed" ? 303 : 200))
         }
     }

@@ -81,6 +81,10 @@ struct FormReadersTests {
     func described() async throws {
         try await Club.use { club in
             for option in ["public", "unlisted", "members-public", "private", "direct"] {
+                if option == "private" {
+                    #expect(try await !club.bob.page("/home").contains(#"<option value="private""#))
+                    _ = try await club.bob.app.ask("PATCH", "/api/v1/accounts/update_credentials", #"{"locked":true}"#)
+                }
                 let typed = ["message": "@alice tea?", "part2": "At five", "visibility": option]
                 #expect(
                     try await send(try await club.bob.page("/home"), typed, by: club.bob).status == 303, "\(option)")

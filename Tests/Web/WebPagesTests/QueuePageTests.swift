@@ -1,3 +1,4 @@
+import Microblog
 import Testing
 import TupleSpace
 
@@ -11,7 +12,7 @@ struct QueuePageTests {
         try await withServer(store: store) { client in
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
-            let program = store.acting(as: .user("alice"))
+            let program = store.acting(as: .operator)
             let cat = try await program.write(Tuple(["job", "cat.png"]), to: "photos jobs", key: nil).id
             for fields in [["7", "fox.png", "no <such> file"], ["8", "dog.png", "too large"]] as [[Value]] {
                 _ = try await program.write(Tuple(fields), to: "photos failed", key: nil)
@@ -52,7 +53,9 @@ struct QueuePageTests {
                 ("jobs", ["job", "cat.png"]), ("failed", ["7", "fox.png", "no file"]), ("errors", ["7", "no file"]),
                 ("errors", ["7", 1, "no file", "line 3, in <module>"]),
             ]
-            let program = store.acting(as: .user("photo-worker"))
+            let token = TokenRecord(digest: Secret().digest, user: "photo-worker", roles: [ProgramAccess.role])
+            _ = try await store.acting(as: .operator).setToken(token)
+            let program = store.acting(as: .token(token.digest))
             for (space, fields) in tuples {
                 _ = try await program.write(Tuple(fields), to: "photos \(space)", key: nil)
             }
@@ -85,7 +88,7 @@ struct QueuePageTests {
                 ("control", ["worker", "oak 1"]), ("control", ["worker", "oak 12"]), ("results", ["6", "a small cat"]),
                 ("running", [7, "oak 12 (4 at once)", "", ""]), ("running", [8, "oak 12", "", ""]),
             ]
-            let program = store.acting(as: .user("alice"))
+            let program = store.acting(as: .operator)
             for (space, fields) in tuples {
                 _ = try await program.write(Tuple(fields), to: "photos \(space)", key: nil)
             }
@@ -198,7 +201,7 @@ struct QueuePageTests {
                 ("photos failed", ["1", "cat", "error"]), ("photos failed", ["2", "dog", "error"]),
                 ("photos control", ["options", 2, "normal", options, "report"]),
             ]
-            let program = store.acting(as: .user("alice"))
+            let program = store.acting(as: .operator)
             for (space, fields) in tuples { _ = try await program.write(Tuple(fields), to: space, key: nil) }
             _ = try await program.perform(JobRequest(.add, queue: "photos", ["job": "owl", "unique": "report"]))
 

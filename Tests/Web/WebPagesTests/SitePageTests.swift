@@ -68,7 +68,8 @@ struct SitePageTests {
         try await withServer(store: store) { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
             let made = try await alice.send(
-                "/setup", [("secret", "the secret"), ("name", "alice"), ("password", TestBrowser.password)])
+                "/setup",
+                [("secret", "the secret"), ("name", "alice"), ("password", TestBrowser.password), ("access", "open")])
             #expect(made.headers["location"] == "/admin")
             let first = try await alice.get("/admin").body
             for step in FirstStep.allCases { #expect(first.contains("/admin/steps/\(step.rawValue)/skip"), "\(step)") }

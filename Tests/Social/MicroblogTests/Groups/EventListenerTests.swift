@@ -91,7 +91,8 @@ struct EventListenerTests {
             #expect(heard == [replaces ? "No longer cancelled: \(title)" : "Cancelled: Quiz nihgt 1"])
             try await club.endPause()
             try await club.blog.events.setCancelled(true, copy, as: club.carol)
-            #expect(try await club.heard(by: "bob").contains { $0.hasPrefix("Cancelled: \(title)") } == replaces)
+            // Bob hears of the copy only if it is a re-draft. Otherwise, this is still the first cancellation.
+            #expect(try await club.heard(by: "bob").count { $0.hasPrefix("Cancelled: \(title)") } == 1)
         }
     }
 
