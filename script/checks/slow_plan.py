@@ -159,6 +159,7 @@ def package_jobs() -> list[Job]:
         ),
         replace(check("upgrade", f"check_upgrade.py {DEB}", *machines), requires=(ROOT, released_program("8c4b1786"))),
         replace(check("failover/upgrade", f"check_failover.py {DEB} upgrade", *machines), requires=(ROOT, released_program("13764c83"))),
+        replace(check("choice", f"check_choice.py {DEB}", *machines), requires=(ROOT, released_program("4c33021f"))),
     ]
     three = f"check_three_machines.py {DEB}"
     jobs += [
