@@ -3,7 +3,6 @@
 sudo python3 packaging/check_containers.py .build/package/starling_*.deb [container] [compose] [kubernetes]
 """
 
-import json
 import re
 import shutil
 import subprocess
@@ -86,7 +85,9 @@ def require_cluster(servers: list[Visitor], *posts: str) -> None:
         server.require_posts(*posts)
 
     def is_whole() -> bool:
-        statuses = [json.loads(server.page("/v1/cluster")) for server in servers]
+        statuses = [server.read("/v1/cluster") for server in servers]
+        if not all(statuses):
+            return False
         voters = [member for member in statuses[0]["members"] if member["voter"]]
         return len({status["cluster_id"] for status in statuses}) == 1 and len(voters) == len(servers)
 
@@ -126,9 +127,10 @@ def require_links(servers: list[Visitor]) -> None:
     origins = {server.origin for server in servers}
 
     def announced() -> set[str]:
-        return {f"http://{member['http']}" for member in json.loads(servers[0].page("/v1/cluster"))["members"]}
+        return {f"http://{member['http']}" for member in servers[0].read("/v1/cluster")["members"]}
 
     wait(f"clients learn the addresses {origins}", lambda: announced() == origins, 30)
+    servers[0].sign_in()
     links = re.findall(r'class="address"><a href="([^"]+)"', servers[0].page("/cluster"))
     require(set(links) == {f"{origin}/cluster" for origin in origins}, f"/cluster links to {links}")
 

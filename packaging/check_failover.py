@@ -18,7 +18,7 @@ from authority import NAME, common_serial, start_authority, wait_for_renewal
 from earlier_releases import earlier_program
 from engine import wait
 from internet import Call, Internet, reconnect, records, silence, write
-from machines import NETWORK, Machine, expect, join_lines, start_machines
+from machines import NETWORK, Machine, expect, give_token, join_lines, start_machines
 
 # New connections must be normal this many seconds after a machine has fallen silent.
 LIMIT = 15
@@ -250,6 +250,8 @@ def upgrade_from_earlier_release(internet: Internet, machines: list[Machine], pr
     internet.enter(records(first.run(f"{SITE} {failover} --dry-run")))
     for machine, line in zip(others, join_lines(first.run(f"{SITE} {failover}")), strict=True):
         machine.run(line)
+    # Without an account or a token, the upgrade would stop at the first server.
+    give_token(first)
     for machine in machines:
         machine.run("grep -rq /readyz /etc/starling/failover && dpkg -i /root/starling_*.deb")
     for machine in machines:

@@ -10,10 +10,10 @@ import sys
 from pathlib import Path
 
 from isolation import run
-from machines import NETWORK, Machine, expect, join_lines, start_machines
+from machines import BEARER, NETWORK, WITH_TOKEN, Machine, expect, give_token, join_lines, start_machines
 
-READ = "starling tuple read notes '[null]'"
-WRITE = """starling tuple write notes '["kept"]'"""
+READ = f"starling tuple read notes '[null]' {WITH_TOKEN}"
+WRITE = f"""starling tuple write notes '["kept"]' {WITH_TOKEN}"""
 
 
 def readdress(machine: Machine, address: str) -> None:
@@ -42,14 +42,16 @@ def hide(machines: list[Machine]) -> None:
 def check_single(machine: Machine) -> None:
     machine.run(f"echo '127.0.1.1 {machine.name}' >> /etc/hosts")
     expect(machine, f"starling setup --yes --machines 3 --address {machine.name}", "means loopback", code=2)
-    machine.run(f"starling setup --yes && {WRITE}")
+    machine.run("starling setup --yes")
+    give_token(machine)
+    machine.run(WRITE)
     first = machine.address
     for address, is_rebooted in ((f"{NETWORK}.50", True), (first, True), ("10.0.9.51", False)):
         if is_rebooted:
             machine.run("systemctl stop starling@a")
         readdress(machine, address)
         machine.run("timeout 120 systemctl start starling@a")
-        machine.wait(f"curl -s http://{address}:7480/v1/cluster | grep -q {address}:7460")
+        machine.wait(f"curl -s {BEARER} http://{address}:7480/v1/cluster | grep -q {address}:7460")
         expect(machine, READ, "kept")
     expect(machine, "starling setup --yes", f"http://{machine.address}:7480/")
     expect(machine, "cat /etc/starling/client.json", machine.address)
@@ -60,10 +62,11 @@ def check_single(machine: Machine) -> None:
     print("a single server followed its machine to other addresses")
 
 
-def set_up(a: Machine, b: Machine, c: Machine) -> None:
+def set_up(a: Machine, b: Machine, c: Machine, spare: Machine) -> None:
     first = "starling setup --yes --machines 3 --address 203.0.113.1"
     expect(a, first, "--listen '*'", code=2)
     to_b, to_c = join_lines(expect(a, f"{first} --listen '*'", "Server a runs"))
+    give_token(a, b, c, spare)
     a.run(WRITE)
     expect(b, to_b, "its setup was undone", code=5)
     b.run("! test -e /etc/starling/b.yaml && ! systemctl is-active starling@b")
@@ -109,7 +112,7 @@ def main() -> None:
         machine.run("dpkg -i /root/starling_*.deb")
     check_single(spare)
     hide(machines)
-    set_up(a, b, c)
+    set_up(*machines)
     check_move(b, c)
     check_replacement(a, b, spare)
     check_serve(b, spare)

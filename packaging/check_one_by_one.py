@@ -15,10 +15,10 @@ from contents import Program, install
 from earlier_releases import earlier_program, make_earlier_package
 from engine import wait
 from isolation import SCRATCH
-from machines import Machine, expect, join_lines, require, start_machines
+from machines import WITH_TOKEN, Machine, expect, give_token, join_lines, require, start_machines
 from visitor import ADMIN, PASSWORD, Visitor
 
-OLD, NEW, TOKEN = "/opt/old.deb", "/root/starling_check.deb", "/root/token"
+OLD, NEW = "/opt/old.deb", "/root/starling_check.deb"
 REASON = "This site is being upgraded. It is back as soon as all its servers run the new version."
 
 
@@ -37,9 +37,7 @@ class Site:
         for machine, line in zip(others, join_lines(first.run("starling setup --yes --machines 3")), strict=True):
             machine.run(line)
         first.run(f"echo '{PASSWORD}' | starling admin user create {ADMIN} --role admin")
-        token = json.loads(first.run(f"starling admin token create --user {ADMIN} --role admin --json"))["token"]
-        for machine in self.machines:
-            (machine.root / TOKEN.lstrip("/")).write_text(token, encoding="ascii")
+        give_token(*self.machines, options=f"--user {ADMIN} --role admin")
 
     def replace(self, machine: Machine, package: str) -> None:
         """Follows the manual. The package must restart the server without any help."""
@@ -55,7 +53,7 @@ class Site:
         """Tuples work at all servers. Those that do not pause take a post, and show all posts."""
         for machine, visitor in self.visitors.items():
             machine.wait("curl -sf localhost:7480/readyz")
-            machine.run(f"starling tuple write jobs '[{self.tuples}]' --servers {machine.address}:7460 --token-file {TOKEN}")
+            machine.run(f"starling tuple write jobs '[{self.tuples}]' --servers {machine.address}:7460 {WITH_TOKEN}")
             self.tuples += 1
             if machine in paused:
                 self.check_pause(machine)
@@ -77,7 +75,7 @@ class Site:
         wait("the site is back", lambda: all(visitor.request("/about")[0] == HTTPStatus.OK for visitor in visitors), 60)
 
     def require_tuples(self) -> None:
-        stored = json.loads(self.machines[0].run(f"starling tuple read-all jobs '[null]' --json --token-file {TOKEN}"))["tuples"]
+        stored = json.loads(self.machines[0].run(f"starling tuple read-all jobs '[null]' --json {WITH_TOKEN}"))["tuples"]
         require([each["tuple"][0] for each in stored] == list(range(self.tuples)), f"of {self.tuples} tuples, the cluster has {stored}")
 
 

@@ -14,6 +14,7 @@ import sys
 import threading
 import time
 from collections.abc import Sequence
+from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 
@@ -27,9 +28,24 @@ def identities(pods: Sequence[Pod]) -> tuple[str, dict[str, str]]:
     """Waits until the pods are ready. Returns the id of their one cluster, and those of its members."""
     for pod in pods:
         pod.wait("ready", pod.is_ready)
-    statuses = [json.loads(pod.request("7480/v1/cluster")[1]) for pod in pods]
+    statuses = [json.loads(pod.ask("/v1/cluster")[1]) for pod in pods]
     require(len({status["cluster_id"] for status in statuses}) == 1, f"there are several clusters: {statuses}")
     return statuses[0]["cluster_id"], {member["name"]: member["id"] for member in statuses[0]["members"]}
+
+
+def create_token(pods: Sequence[Pod]) -> None:
+    """A new cluster is ready without one, but refuses strangers."""
+    for pod in pods:
+        pod.wait("ready", pod.is_ready)
+        reply = pod.request("7480/v1/spaces/notes/tuples", '{"tuple": ["forged"]}', 20)
+        require("awaits-admin" in reply[1], f"{pod.workload.name} does not refuse a stranger: {reply}")
+    pods[0].network.token = pods[0].run("starling", "admin", "token", "create", "--user", "worker").strip()
+    for pod in pods:
+        pod.wait("aware of the token", partial(knows_token, pod))
+
+
+def knows_token(pod: Pod) -> bool:
+    return '"members"' in pod.ask("/v1/cluster")[1]
 
 
 def start(pods: Sequence[Pod]) -> None:
@@ -51,7 +67,7 @@ def require_waiting(pods: Sequence[Pod], reason: str) -> None:
 
 
 def tuples(pod: Pod, space: str) -> str:
-    return pod.request(f"7480/v1/spaces/{space}/read-all", json.dumps({"template": [None], "limit": 1000}), 20)[1]
+    return pod.ask(f"/v1/spaces/{space}/read-all", json.dumps({"template": [None], "limit": 1000}))[1]
 
 
 def require_note(pods: Sequence[Pod]) -> None:
@@ -66,6 +82,7 @@ def check_orders(pods: list[Pod]) -> None:
         start(early)
         require_waiting(early, f"server {last.workload.name} at")
         last.start()
+        create_token(pods)
         cluster, _ = identities(pods)
         require(cluster not in clusters, "a new cluster has the id of an earlier one")
         clusters.add(cluster)
@@ -104,7 +121,7 @@ def check_update(pods: list[Pod]) -> None:
         while not is_over.wait(0.1):
             with sending:
                 began, number = time.monotonic(), len(replies)
-                reply = serving[number % len(serving)].request("7480/v1/spaces/load/tuples", json.dumps({"tuple": [f"n{number}"]}), 20)
+                reply = serving[number % len(serving)].ask("/v1/spaces/load/tuples", json.dumps({"tuple": [f"n{number}"]}))
                 replies.append((*reply, time.monotonic() - began))
 
     writer = threading.Thread(target=write, daemon=True)
@@ -129,13 +146,13 @@ def check_update(pods: list[Pod]) -> None:
 
 def check_silent_dns(pods: list[Pod]) -> None:
     """A machine that fails may take the name server with it. Lookups of the missing server must not hold up the others."""
-    leader = json.loads(pods[0].request("7480/v1/cluster")[1])["leader"]
+    leader = json.loads(pods[0].ask("/v1/cluster")[1])["leader"]
     lost, asked = (pod for pod in pods if pod.workload.name != leader)
     lost.network.resolves = False
     stop([lost])
     for _ in range(10):
         time.sleep(0.5)
-        reply = asked.request("7480/v1/spaces/dns/tuples", '{"tuple": [1]}', 20)
+        reply = asked.ask("/v1/spaces/dns/tuples", '{"tuple": [1]}')
         require(reply[0] == HTTPStatus.CREATED, f"a write fails while the DNS is silent: {reply}")
     lost.network.resolves = True
     lost.start()
@@ -184,8 +201,9 @@ def check_life(pods: list[Pod]) -> None:
 
 def begin(pods: list[Pod]) -> None:
     start(pods)
+    create_token(pods)
     identities(pods)
-    pods[0].run("starling", "tuple", "write", "notes", '["kept"]')
+    pods[0].run("env", f"STARLING_TOKEN={pods[0].network.token}", "starling", "tuple", "write", "notes", '["kept"]')
 
 
 def check_kubernetes(network: Network, secret: str) -> None:

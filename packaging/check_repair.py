@@ -10,8 +10,10 @@ import shutil
 import sys
 from pathlib import Path
 
-from machines import Machine, expect, join_lines, start_machines
+from machines import WITH_TOKEN, Machine, expect, give_token, join_lines, start_machines
 from visitor import ADMIN, PASSWORD, Visitor
+
+READ = f"starling tuple read notes '[null]' {WITH_TOKEN}"
 
 
 def set_up(a: Machine, b: Machine, c: Machine) -> None:
@@ -43,13 +45,14 @@ def check_restore(b: Machine, spare: Machine) -> None:
     """A backup becomes the service of a new machine, which then is reset. On the way, a server that nobody can use is reset, too."""
     expect(spare, "starling setup --yes", "Server a runs")
     expect(spare, "starling setup --reset --yes", "starts over")
-    b.run("""starling tuple write notes '["kept"]' && starling operator snapshot save --out /root/saved""")
+    give_token(b, spare)
+    b.run(f"""starling tuple write notes '["kept"]' {WITH_TOKEN} && starling operator snapshot save --out /root/saved""")
     shutil.copyfile(b.root / "root/saved", spare.root / "root/saved")
     spare.run(f"starling cluster plan --servers a={spare.address}:7440 --out /root/new")
     restore = "starling operator snapshot restore /root/saved --data /var/lib/starling/a --plan /root/new/a.plan.json"
     expect(spare, restore, "sudo starling setup --name a")
     expect(spare, "starling setup --yes", "Server a runs")
-    expect(spare, "starling tuple read notes '[null]'", "kept")
+    expect(spare, READ, "kept")
     expect(spare, "starling setup --reset --yes", "starts over")
     print("a restored backup became the service of another machine")
 
@@ -96,7 +99,7 @@ def check_replacement(a: Machine, b: Machine, spare: Machine) -> None:
     (line,) = join_lines(expect(b, "starling cluster replace a", "sudo starling setup --join a@"))
     expect(spare, line, "Server a runs")
     b.wait(f"grep -qF {spare.address}: /etc/starling/client.json && ! grep -qF {a.address}: /etc/starling/client.json")
-    expect(spare, "starling tuple read notes '[null]'", "kept")
+    expect(spare, READ, "kept")
     print("another machine took the place of the first one")
 
 

@@ -10,14 +10,16 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
-from machines import Machine, expect, start_machines
+from machines import WITH_TOKEN, Machine, expect, give_token, start_machines
 
 MANUAL = Path("docs/administration/install.md")
+NOTE = f"""notes '["kept"]' {WITH_TOKEN}"""
 
 
 def set_up(machine: Machine) -> None:
     machine.run("timeout 120 starling setup --yes 2>&1")
-    machine.run("starling tuple write notes '[\"kept\"]'")
+    give_token(machine)
+    machine.run(f"starling tuple write {NOTE}")
 
 
 def check_changed_address(machine: Machine) -> None:
@@ -63,7 +65,7 @@ def check_missing_disk(machine: Machine) -> None:
     machine.run(f"journalctl -u starling@a -o cat --no-pager | grep 'data directory {data} is empty'")
     machine.run(f'test -z "$(ls {data})" && mount --bind /disk {data}')
     machine.wait("systemctl --quiet is-active starling@a")
-    machine.run("starling tuple read notes '[\"kept\"]'")
+    machine.run(f"starling tuple read {NOTE}")
 
     machine.run(f"systemctl stop starling@a && umount {data}")
     machine.run(f"echo '/nowhere {data} none bind,nofail 0 0' >> /etc/fstab && systemctl daemon-reload")
@@ -71,7 +73,7 @@ def check_missing_disk(machine: Machine) -> None:
         sys.exit("a server starts without its disk")
     machine.run(f"mount --bind /disk {data}")
     machine.wait("systemctl --quiet is-active starling@a")
-    machine.run("starling tuple read notes '[\"kept\"]'")
+    machine.run(f"starling tuple read {NOTE}")
     print("without its disk a server says what is missing, and starts once the disk is mounted")
 
 

@@ -74,7 +74,7 @@ class Journey:
         self.desktop.find("label", "Hello, bob!")
         self.desktop.click("button", "Done")
         self.desktop.find("label", "🔒 !choir\n\nBring your scores.")
-        wait_until(lambda: f"starling_http_streams {STREAMS}\n" in self.server.request("GET", "/metrics").text, "Tuba's streams are open")
+        wait_until(lambda: f"starling_http_streams {STREAMS}\n" in self.ada.get("/metrics").text, "Tuba's streams are open")
 
     def post(self) -> None:
         self.desktop.click("button", "Compose")

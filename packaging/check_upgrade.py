@@ -17,7 +17,7 @@ from pathlib import Path
 from contents import install
 from earlier_releases import earlier_program, make_earlier_package
 from isolation import SCRATCH
-from machines import Machine, expect, join_lines, require, start_machines
+from machines import BEARER, Machine, expect, give_token, join_lines, require, start_machines
 from visitor import ADMIN, PASSWORD, Visitor
 
 COMMIT = "8c4b1786"
@@ -75,7 +75,7 @@ class Site:
 
     def ask(self, path: str, body: object) -> str:
         (self.machine.root / "tmp/body").write_text(json.dumps(body), encoding="ascii")
-        return self.machine.run(f"curl -sS --fail-with-body --json @/tmp/body localhost:7480/v1/spaces/{path}")
+        return self.machine.run(f"curl -sS --fail-with-body {BEARER} --json @/tmp/body localhost:7480/v1/spaces/{path}")
 
     def write_until(self, condition: str, space: str, **more: float) -> None:
         for _ in range(100):
@@ -88,6 +88,8 @@ class Site:
     def endanger(self) -> None:
         """Moves a post to the tuple file, and holds the server between a snapshot and its search for unused files."""
         self.machine.wait("curl -sf localhost:7480/writez")
+        # The first step of the upgrade for a cluster without accounts.
+        give_token(self.machine, options="--user ada")
         self.ask("blog/tuples", {"tuple": ["ada", "chat", "an old post"]})
         self.write_until("curl -s localhost:7480/metrics | grep -Eq '^starling_file_tuples ([6-9]|[0-9]{2})'", "blog")
         self.machine.run("touch /srv/removal/slow")
@@ -99,7 +101,7 @@ class Site:
         return self.machine.run("stat -c %h /srv/tuples").strip() == "2"
 
     def version(self) -> str:
-        members = json.loads(self.machine.run("curl -sf localhost:7480/v1/cluster"))["members"]
+        members = json.loads(self.machine.run(f"curl -sf {BEARER} localhost:7480/v1/cluster"))["members"]
         return str(members[0]["version"])
 
     def require_upgraded(self) -> None:

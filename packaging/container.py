@@ -46,8 +46,13 @@ server=$!
 trap 'kill $server 2>/dev/null || true' EXIT
 for _ in $(seq 1 60); do {health} 2>/dev/null && break; sleep 0.5; done
 {health}
+if starling post --user ada 'from a stranger' --request-timeout 2 2>/tmp/refused; then false; fi
+grep 'first account' /tmp/refused
+STARLING_TOKEN=$(starling admin token create --user ada)
+export STARLING_TOKEN
 starling post --user ada 'from a container'
 starling timeline | grep 'from a container'
+unset STARLING_TOKEN
 starling cluster invite b >/dev/null
 starling picture --formats | grep 'sandbox seccomp'
 test -s /usr/share/zoneinfo/tzdata.zi
@@ -96,9 +101,8 @@ def check(package: Path) -> None:
     finally:
         buildah("rm", container)
     user = said.splitlines()[-1]
-    print(
-        f"a container was built in {time.monotonic() - began:.0f} s; its server ran as {user}, was healthy, took a post, and ended in order"
-    )
+    print(f"a container was built in {time.monotonic() - began:.0f} s; its server ran as {user}, and was healthy")
+    print("it refused a stranger, took a post with a token, and ended in order")
 
 
 if __name__ == "__main__":

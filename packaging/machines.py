@@ -1,5 +1,6 @@
 """Simulated machines. Each has a root, a network card and systemd as its first process, and is invisible from outside."""
 
+import json
 import re
 import subprocess
 import sys
@@ -14,6 +15,9 @@ from isolation import SCRATCH, is_isolated, isolate, machine_namespaces, run
 NETWORK = "10.0.0"
 # Starling takes these addresses for public ones. They are reserved for documentation.
 PUBLIC_NETWORK = "192.0.2"
+# The file of `give_token`, and the options with which a command and curl send that token.
+TOKEN = "/root/token"
+WITH_TOKEN, BEARER = f"--token-file {TOKEN}", f'-H "Authorization: Bearer $(cat {TOKEN})"'
 
 # Earlier releases need libxml2. The machines have no network, so `apt-get install` must find the failovers' packages in its cache.
 CACHED = f"unbound bind9-dnsutils {FAILOVER.replace(',', '')}"
@@ -129,6 +133,13 @@ def expect(machine: Machine, command: str, part: str, code: int = 0) -> str:
     if result.returncode != code or part not in result.stdout:
         sys.exit(f"{machine.name}: `{command}` ended with {result.returncode}, and not with {code} and {part!r}:\n{result.stdout}")
     return result.stdout
+
+
+def give_token(operator: Machine, *others: Machine, options: str = "--user worker") -> None:
+    """Creates a token at the first machine, and stores it on all. Without one, a server that others can reach refuses programs."""
+    token = json.loads(operator.run(f"starling admin token create {options} --json"))["token"]
+    for machine in (operator, *others):
+        (machine.root / TOKEN.lstrip("/")).write_text(token, encoding="ascii")
 
 
 def join_lines(said: str) -> list[str]:

@@ -26,6 +26,8 @@ class Network:
         self.addresses: dict[str, str] = {}
         self.numbers = itertools.count(1)
         self.resolves = True
+        # The token of the present cluster.
+        self.token = ""
         make_bridge()
         # Otherwise the bridge would change its hardware address as pods come and go.
         run("ip", "link", "set", "bridge", "address", "02:00:00:00:00:fe")
@@ -137,18 +139,23 @@ class Pod:
             sys.exit(f"{self.workload.name}: {shlex.join(command)} fails:\n{result.stdout}{result.stderr}")
         return result.stdout
 
-    def request(self, target: str, body: str | None = None, seconds: float = 3) -> tuple[int, str]:
+    def request(self, target: str, body: str | None = None, seconds: float = 3, token: str = "") -> tuple[int, str]:
         """The target is a port and a path. The status is 0 if there is no response."""
         port, _, path = target.partition("/")
         connection = http.client.HTTPConnection(self.address, int(port), timeout=seconds)
+        headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
         try:
-            connection.request("POST" if body else "GET", f"/{path}", body, {"Content-Type": "application/json"})
+            connection.request("POST" if body else "GET", f"/{path}", body, headers)
             response = connection.getresponse()
             return response.status, response.read().decode()
         except (OSError, http.client.HTTPException) as error:
             return 0, str(error)
         finally:
             connection.close()
+
+    def ask(self, path: str, body: str | None = None) -> tuple[int, str]:
+        """Sends a program's request, with the cluster's token."""
+        return self.request(f"7480{path}", body, 20, self.network.token)
 
     def passes(self, probe: str | list[str]) -> bool:
         return self.request(probe)[0] == http.HTTPStatus.OK if isinstance(probe, str) else self.attempt(*probe).returncode == 0

@@ -8,6 +8,7 @@ import urllib.parse
 import zlib
 from functools import partial
 from http import HTTPStatus
+from typing import Any
 
 from engine import wait
 from machines import require
@@ -28,6 +29,8 @@ class Visitor:
     def __init__(self, host: str, scheme: str = "http") -> None:
         self.origin = f"{scheme}://{host}"
         self.browser = Browser(partial(request, self.origin, timeout=30), {"Origin": self.origin})
+        # The field with the admin's key, once there is one.
+        self.key: dict[str, str] = {}
 
     def request(self, path: str, body: bytes | None = None, headers: dict[str, str] | None = None) -> tuple[int, str]:
         """The status is 0 if there is no response."""
@@ -52,22 +55,35 @@ class Visitor:
         self.browser.cookies.clear()
         self.browser.sign_in(ADMIN, PASSWORD)
 
-    def post(self, text: str) -> None:
-        """Posts a text with a picture."""
-        key = json.loads(
-            self.page("/api/starling/keys", urllib.parse.urlencode({"name": ADMIN, "password": PASSWORD}).encode(), URL_ENCODED)
+    def renew_key(self) -> tuple[int, str]:
+        """Returns the response. There is no key after a failure."""
+        status, text = self.request(
+            "/api/starling/keys", urllib.parse.urlencode({"name": ADMIN, "password": PASSWORD}).encode(), URL_ENCODED
         )
-        headers = {"Authorization": f"Bearer {key['token']}"}
-        media = json.loads(self.page("/api/v1/media", multipart({"file": picture()}), headers | MULTIPART))
-        self.page("/api/v1/statuses", urllib.parse.urlencode({"status": text, "media_ids[]": media["id"]}).encode(), headers | URL_ENCODED)
+        self.key = {"Authorization": f"Bearer {json.loads(text)['token']}"} if status == HTTPStatus.OK else {}
+        return status, text
+
+    def read(self, path: str) -> Any:
+        """Asks the API with the admin's key, because a site is for its members. Returns None while the site does not serve."""
+        # A restore or a recovery may have ended the key.
+        if self.request("/api/v1/accounts/verify_credentials", headers=self.key)[0] == HTTPStatus.UNAUTHORIZED or not self.key:
+            self.renew_key()
+        status, text = self.request(path, headers=self.key)
+        return json.loads(text) if self.key and status == HTTPStatus.OK else None
+
+    def post(self, text: str) -> None:
+        """Posts a text with a picture, for the site's usual audience."""
+        response = self.renew_key()
+        require(bool(self.key), f"{self.origin} gives the admin no key: {response}")
+        media = json.loads(self.page("/api/v1/media", multipart({"file": picture()}), self.key | MULTIPART))
+        self.page("/api/v1/statuses", urllib.parse.urlencode({"status": text, "media_ids[]": media["id"]}).encode(), self.key | URL_ENCODED)
 
     def posts(self) -> list[str]:
         """Returns the texts of the posts whose pictures load."""
-        status, text = self.request("/api/v1/timelines/public")
         return sorted(
             re.sub("<[^>]*>", "", post["content"])
-            for post in (json.loads(text) if status == HTTPStatus.OK else [])
-            if self.request(urllib.parse.urlsplit(post["media_attachments"][0]["url"]).path)[0] == HTTPStatus.OK
+            for post in self.read("/api/v1/timelines/public") or []
+            if self.request(urllib.parse.urlsplit(post["media_attachments"][0]["url"]).path, headers=self.key)[0] == HTTPStatus.OK
         )
 
     def require_posts(self, *texts: str) -> None:
