@@ -20,6 +20,7 @@ LARGE_TOPIC, LARGE_TOPIC_POSTS = "chat", 199_000
 BUSY_AUTHOR = "reporter"
 # This member is in a private topic whose name is no hashtag, so their texts need the slowest check.
 PRIVATE_READER, PRIVATE_TOPIC = "treasurer", "2027"
+MEMBERS_MAY_ALL = '{"write":"signed-in","read":"signed-in","take":"signed-in"}'
 BATCH = 1000
 TEXT = "The ferry left the harbour at seven, and we watched the starlings gather above the old pier until it was too dark to count them."
 
@@ -66,6 +67,8 @@ class CostlySite:
 
     def fill(self) -> None:
         token, posts = self.sign_up("importer", "admin"), self.options.posts
+        # The loads use spaces of their own. By default, a server would refuse them before they cost anything.
+        self.cluster.planned.operate("admin", "policy", "set", "--default", MEMBERS_MAY_ALL)
         progress = Progress(self.say, f"adding {posts:,} posts")
         for first in range(0, posts, BATCH):
             steps = [{"write": {"space": "blog", "tuple": post(number)}} for number in range(first, min(first + BATCH, posts))]

@@ -33,7 +33,7 @@ def sign_in(port: int, name: str) -> str:
 
 
 def account(options: argparse.Namespace, cluster: Cluster, url: str) -> str:
-    """Makes alice, an admin, whose requests are not counted; her token."""
+    """Makes alice, the admin of an open site, whose requests are not counted; her token."""
     done = subprocess.run(
         [
             options.starling,
@@ -57,6 +57,7 @@ def account(options: argparse.Namespace, cluster: Cluster, url: str) -> str:
     )
     if done.returncode != 0:
         raise Failure(done.stderr)
+    cluster.planned.operate("admin", "access", "open")
     return str(ask(f"{url}/api/starling/keys", {"name": "alice", "password": PASSWORD})["token"])
 
 

@@ -39,12 +39,15 @@ class LastingFaults:
         time.sleep(max(0.0, handed_over + DECLINING_SECONDS - time.monotonic()))
         self.slow_leader("downlink")
         self.servers.begin_anew_as_listed()
-        light, heavy = self.create_account("ada", "admin"), self.create_account("eve", "user")
+        key = self.open_site()
+        # A member's key would be refused in the space of these writes.
+        light, heavy = (self.operate("admin", "token", "create", "--user", name).strip() for name in ("ada", "eve"))
+        self.servers.token = light
         # These writes are as small as the others, so only their account tells them apart.
         self.flood(light, heavy, megabits=1, size=3_000, settling=SETTLING_SECONDS)
         # The last requests of this flood may still arrive after it. They hold megabytes, so no very slow link may follow.
         self.flood(light, heavy, megabits=10, size=30_000)
-        self.new_volumes(light)
+        self.new_volumes(key)
         return self.problems
 
     def slow_leader(self, direction: Literal["uplink", "downlink"]) -> None:
@@ -68,14 +71,18 @@ class LastingFaults:
             self.judge(f"every sync takes {milliseconds} ms", load, began, began + 15)
         self.heal()
 
-    def create_account(self, name: str, role: str) -> str:
-        """Returns its token."""
+    def operate(self, *words: str, given: str = "") -> str:
         servers = self.servers
         files: list[str | Path] = ["--client-file", servers.client_file, "--operator-file", servers.operator_file]
-        create = self.network.words("clients", [servers.program, "admin", "user", "create", name, "--role", role, *files])
-        subprocess.run(create, input=PASSWORD + "\n", text=True, capture_output=True, check=True)
-        login = ["--json", json.dumps({"name": name, "password": PASSWORD})]
-        return str(json.loads(servers.get(servers.names[0], "/api/starling/keys", *login) or "{}")["token"])
+        command = self.network.words("clients", [servers.program, *words, *files])
+        return subprocess.run(command, input=given, text=True, capture_output=True, check=True).stdout
+
+    def open_site(self) -> str:
+        """Creates the admin of a site with public posts, and returns her key."""
+        self.operate("admin", "user", "create", "ada", "--role", "admin", given=PASSWORD + "\n")
+        self.operate("admin", "access", "open")
+        login = ["--json", json.dumps({"name": "ada", "password": PASSWORD})]
+        return str(json.loads(self.servers.get(self.servers.names[0], "/api/starling/keys", *login) or "{}")["token"])
 
     def flood(self, light: str, heavy: str, megabits: float, size: int, settling: float = 0) -> None:
         """One account writes more than the leader's uplink carries, while another writes little at all servers."""
@@ -86,6 +93,8 @@ class LastingFaults:
             began = time.monotonic() + settling
             time.sleep(settling + 19)
             self.judge(f"small writes beside another account's flood, on {megabits} Mbit/s", load, began, began + 15)
+        if '"status": 201' not in self.servers.path("flood.jsonl").read_text(encoding="ascii"):
+            self.problems.append("no write of the flood succeeded, so it shows nothing")
         self.heal()
 
     def judge(self, title: str, load: SteadyLoad, begin: float, end: float) -> None:

@@ -57,6 +57,8 @@ class Servers:
         # Listed servers form their cluster and replace their predecessors by themselves, as under Compose and Kubernetes.
         self.are_listed = False
         self.more_arguments: list[str] = []
+        # Once there are accounts, the servers show their status only to members and tokens.
+        self.token = ""
         # The seconds for which the tuples of `write_long` stay.
         self.long_lease = 60
         self.processes: dict[str, Process] = {}
@@ -93,7 +95,8 @@ class Servers:
         address = self.network.address(name)
         server = Server(self.cluster.program, self.directory, name, address, 7440)
         server.data, server.prefix = self.data(name), self.network.words(name, [])
-        options = ["--anyone-can-write", "--snapshot-entries", "5000", "--segment-mebibytes", "1", "--transport", self.transport, *self.more_arguments]
+        options = ["--anyone-can-write", "--snapshot-entries", "5000", "--segment-mebibytes", "1", "--transport", self.transport]
+        options += self.more_arguments
         variables = {
             "LD_PRELOAD": str(self.faults),
             "SYNC_MILLISECONDS": str(self.path(f"sync-{name}")),
@@ -190,13 +193,15 @@ class Servers:
 
     def status(self, name: str) -> dict[str, Any] | None:
         """GET /v1/cluster of a server; None if it does not answer."""
-        words = ["curl", "-s", "-m", "2", f"http://{self.network.address(name)}:7480/v1/cluster"]
+        words = ["curl", "-sf", "-m", "2", f"http://{self.network.address(name)}:7480/v1/cluster"]
+        words += ["-H", f"Authorization: Bearer {self.token}"] if self.token else []
         result = self.network.inside("clients", *words, check=False)
         try:
             status: dict[str, Any] = json.loads(result.stdout)
         except ValueError:
             return None
-        return status
+        # A server that has not yet applied the token tells only its name.
+        return status if "members" in status else None
 
     def get(self, name: str, path: str, *options: str | Path) -> str | None:
         """The body of a successful response. Asks on the server's own host, so that slow links do not matter."""

@@ -31,7 +31,7 @@ def running(process: Process, is_ready: Callable[[], object]) -> Iterator[None]:
 
 
 class Starling:
-    """One server with the settings that the manual gives for a proxy."""
+    """One server with the settings that the manual gives for a proxy. It obeys everybody, because the cases send no token."""
 
     def __init__(self, program: str, folder: Path) -> None:
         self.cluster = Cluster(Program(program, folder), folder, ["a"])
@@ -40,7 +40,7 @@ class Starling:
 
     @contextlib.contextmanager
     def running(self) -> Iterator[None]:
-        settings = f"--public-address https://{HOST} --trusted-proxies 127.0.0.1 --log-level debug --log-format json"
+        settings = f"--public-address https://{HOST} --trusted-proxies 127.0.0.1 --anyone-can-write --log-level debug --log-format json"
         with self.cluster, running(self.server.start(*settings.split()), self.server.is_ready):
             headers = {"Content-Type": "application/json", "X-Request-Id": "setup"}
             written = self.server.request("POST", "/v1/spaces/framing/tuples", TUPLE, headers)

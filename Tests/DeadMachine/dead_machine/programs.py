@@ -75,6 +75,7 @@ def command_line(site: Site) -> float:
     site.kill()
     began = time.monotonic()
     command = [str(site.program), "notifications", "--web", ADDRESS]
-    result = subprocess.run(command, env=environment(site), capture_output=True, text=True, timeout=PATIENCE, check=False)
+    as_member = environment(site) | {"STARLING_TOKEN": site.key}
+    result = subprocess.run(command, env=as_member, capture_output=True, text=True, timeout=PATIENCE, check=False)
     assert result.returncode == 0, result.stderr.strip()
     return time.monotonic() - began

@@ -48,9 +48,11 @@ class Site:
         self.become_visitor()
         self.names = NameServer(NAME)
         self.start_servers()
+        self.token = self.cluster.operate("admin", "token", "create", "--user", "worker").strip()
+        wait_until(self.leader, "the servers agree on a leader")
         self.cluster.operate("admin", "user", "create", "ada", "--role", "admin", given=PASSWORD + "\n")
         self.cluster.operate("admin", "access", "open")
-        self.token: str = self.ask("a", "/api/starling/keys", {"name": "ada", "password": PASSWORD}).json()["token"]
+        self.key: str = self.ask("a", "/api/starling/keys", {"name": "ada", "password": PASSWORD}).json()["token"]
 
     def become_visitor(self) -> None:
         with Path("/run/netns", self.network.name("visitor")).open() as namespace:
@@ -72,22 +74,28 @@ class Site:
         run("mount", "--bind", CERTIFICATE, "/etc/ssl/certs/ca-certificates.crt")
         addresses = {machine: (self.network.address(machine), 7440) for machine in MACHINES}
         self.cluster = servers.Cluster(servers.Program(self.program, FOLDER), FOLDER, addresses=addresses)
-        options = f"--anyone-can-write --password-rounds 10 --http *:443 --public-address {ADDRESS}"
+        options = f"--open --password-rounds 10 --http *:443 --public-address {ADDRESS}"
         for machine, server in self.cluster.servers.items():
             server.prefix = self.network.words(machine, [])
             server.start(*options.split(), "--web-certificate", CERTIFICATE, "--web-certificate-key", KEY)
-        wait_until(self.leader, "the servers are ready")
+        wait_until(self.is_healthy, "the servers are ready")
 
     def ask(self, machine: str, path: str, form: dict[str, str] | None = None, **headers: str) -> requests.Response:
         address = f"https://{self.network.address(machine)}{path}"
         return requests.request("POST" if form else "GET", address, data=form, headers=headers, verify=str(CERTIFICATE), timeout=20)
 
+    def is_healthy(self) -> bool:
+        try:
+            return all(self.ask(machine, "/health").ok for machine in MACHINES)
+        except requests.RequestException:
+            return False
+
     def leader(self) -> str | None:
         """The leader, once all servers are ready and name the same one."""
+        if not self.is_healthy():
+            return None
         try:
-            if not all(self.ask(machine, "/health").ok for machine in MACHINES):
-                return None
-            leaders = {self.ask(machine, "/v1/cluster").json().get("leader") for machine in MACHINES}
+            leaders = {self.ask(each, "/v1/cluster", Authorization=f"Bearer {self.token}").json().get("leader") for each in MACHINES}
         except requests.RequestException:
             return None
         return leaders.pop() if len(leaders) == 1 else None
@@ -116,7 +124,7 @@ class Site:
         return len(run("ss", "-Htn", "state", "established", "dst", self.network.address(self.victim)).stdout.splitlines())
 
     def post(self, text: str) -> None:
-        headers = {"Authorization": f"Bearer {self.token}", "Idempotency-Key": os.urandom(8).hex()}
+        headers = {"Authorization": f"Bearer {self.key}", "Idempotency-Key": os.urandom(8).hex()}
         wait_until(lambda: self.ask(self.survivors[0], "/api/v1/statuses", {"status": text}, **headers).ok, "a post is saved")
 
     def count_posts(self, text: str) -> int:
