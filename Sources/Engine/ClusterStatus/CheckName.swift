@@ -16,6 +16,7 @@ package enum CheckName: String, Sendable, CaseIterable {
     case oneSite = "one-site"
     case indexBuilt = "index-built"
     case searchBuilt = "search-built"
+    case strangers
     case notStopping = "not-stopping"
 
     /// A failure as statuses and reports have it.

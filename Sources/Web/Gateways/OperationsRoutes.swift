@@ -173,7 +173,7 @@ struct OperationsRoutes: Sendable {
         guard (try? await microblog.accounts.awaitsChoiceAboutStrangers()) == true else { return [] }
         let detail =
             "this release obeys no stranger. Create the first admin, or give programs tokens with `starling admin token create --user NAME`. Or start each server with --anyone-can-write"
-        return [HealthCheck(name: "strangers", isOK: false, detail: detail)]
+        return [HealthCheck(.strangers, problem: detail)]
     }
 
     /// A health check must answer even if this server cannot check a token.

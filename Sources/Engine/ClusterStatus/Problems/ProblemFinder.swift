@@ -102,6 +102,7 @@ struct ProblemFinder {
             case .responds, nil: .stuck(server)
             case .mayVote: .damagedLog(server)
             case .caughtUp: .farBehind(server)
+            case .strangers: .awaitsChoice(server)
             case .oneSite: status.foreignServers.isEmpty ? .stuck(server) : nil
             case .started, .hearsAll, .indexBuilt, .searchBuilt, .isVoter: hasLeader ? .starting(server) : nil
             // Other facts show these better.

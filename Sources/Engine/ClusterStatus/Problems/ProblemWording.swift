@@ -81,6 +81,13 @@ extension SiteProblem {
             Phrase("If it does not catch up, check its disk and its network, and whether its machine is overloaded."))
     }
 
+    static func awaitsChoice(_ server: String) -> Self {
+        sick(
+            server, Phrase("Server \(server) refuses programs without a token"),
+            Phrase("Give your programs tokens, or give all servers the setting anyone-can-write.")
+        ).with(command: "sudo starling admin token create --user NAME")
+    }
+
     private static func sick(_ server: String, _ title: Phrase, _ remedy: Phrase) -> Self {
         Self(
             .serverSick, of: [server], title,

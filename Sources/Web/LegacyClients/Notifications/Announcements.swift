@@ -1,3 +1,4 @@
+import Microblog
 import TupleSpace
 
 /// The position up to which a user's events were announced, as a tuple: `(NAME, "announced", position, run)`.
@@ -5,7 +6,7 @@ import TupleSpace
 /// The position moves before anything is sent. So a crash may lose an event, but never repeats one. An adaptor that was started again announces what
 /// happened in the meantime. If two adaptors run for the same user, each event is announced by one of them.
 struct Announcements: Sendable {
-    static let space = "announcements"
+    static let space = BlogSpaces.adaptors
 
     let store: any TupleStore
     let name: String
