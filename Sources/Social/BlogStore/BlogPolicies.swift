@@ -49,6 +49,17 @@ package enum BlogPolicies {
     /// The policy of every other space, before `ProgramAccess` closes it to members.
     package static let fallback = Policy(write: .signedIn, read: .signedIn, take: .signedIn)
 
+    /// An adaptor acts as a member, and keeps one tuple under that name. Programs may use a space of the same name.
+    package static let adaptors: Policy = {
+        let rule = Rule([[.fieldIsCaller(0)] + programs])
+        return Policy(write: rule, read: rule, take: rule)
+    }()
+
+    /// The role of the tokens that operators create.
+    package static let programRole = "program"
+    /// The clause that keeps members out of programs' spaces.
+    package static let programs: [Condition] = [.role(programRole), .role(TokenRecord.adminRole), server]
+
     private static let closed = Policy(write: serverOnly, read: serverOnly, take: serverOnly)
 
     private static let posts = posts(of: topic)
@@ -76,7 +87,8 @@ package enum BlogPolicies {
 
     /// Whether servers set this policy, as opposed to an admin.
     package static func isBuiltIn(_ policy: Policy?, of space: String) -> Bool {
-        (all + former + [(BlogSpaces.limited, limited), (BlogSpaces.limited, limitedUpToLevel12)]).contains {
+        let later = [(BlogSpaces.limited, limited), (BlogSpaces.adaptors, adaptors)]
+        return (all + former + later + [(BlogSpaces.limited, limitedUpToLevel12)]).contains {
             $0.space == space && $0.policy == policy
         }
     }

@@ -156,6 +156,31 @@ struct RestoringTests {
         }
     }
 
+    @Test("The policies of an earlier release's latest state do not undo the private defaults")
+    func earlierPolicies() async throws {
+        try await TestMicroblog.use { test in
+            try await test.microblog.access.set(.members, by: .operator("a test"))
+            try await test.microblog.programAccess.close()
+            try await restore(test) { later in
+                later.rights?.tags = nil
+                later.rights?.policies = Dictionary(
+                    uniqueKeysWithValues: BlogPolicies.all.map { ($0.space, $0.policy) })
+                later.rights?.policies[""] = BlogPolicies.fallback
+                later.rights?.policies["names"] = Policy()
+            } _: { blog in
+                #expect(try await blog.programAccess.isClosed())
+                for space in [BlogSpaces.accounts, "names"] {
+                    let refusal = await #expect(throws: Failure.self, "\(space)") {
+                        try await test.raw(nil).count(Template([.any]), in: space)
+                    }
+                    #expect(refusal?.code == .notAllowed)
+                }
+                let adaptors = try await test.store.acting(as: .operator).policy(of: BlogSpaces.adaptors).policy
+                #expect(adaptors == BlogPolicies.adaptors)
+            }
+        }
+    }
+
     @Test("The site keeps the id of its first cluster, however often it is restored")
     func siteID() async throws {
         try await TestMicroblog.use { test in

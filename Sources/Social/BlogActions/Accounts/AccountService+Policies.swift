@@ -35,6 +35,21 @@ extension AccountService {
         return true
     }
 
+    /// Does again what `renewPolicies` does for privacy, after a restore has repeated the policies of an earlier release.
+    package func renewPrivacy() async throws {
+        guard try await hasAccounts() else { return }
+        let access = AccessService(database: database)
+        try await access.guardPolicies(for: access.read())
+        try await ProgramAccess(database: database).closeUnlessChosen()
+    }
+
+    /// Whether `renewPrivacy` turns the earlier policy into the other one.
+    package static func isRenewal(_ policy: Policy?, of earlier: Policy) -> Bool {
+        var guarded = earlier
+        guarded.read.clauses.append(AccessService.guardOfPeople)
+        return policy == guarded || (earlier == BlogPolicies.fallback && policy == ProgramAccess.closing(earlier))
+    }
+
     /// Policies that somebody chose themselves stay as they are.
     private func renewFormerPolicies() async throws {
         for (space, former) in BlogPolicies.former where try await admin.policy(of: space).policy == former {

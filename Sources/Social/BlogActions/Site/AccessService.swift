@@ -76,13 +76,18 @@ package struct AccessService: BlogService {
     ///
     /// Each clause refers to the setting, so one transaction closes or opens the site for all kinds of clients.
     func guardPolicies(for access: SiteAccess) async throws {
-        func absent(_ access: SiteAccess) -> Condition {
-            .absent(space: BlogSpaces.settings, access.fields.map { .value($0) })
-        }
         guard access != .open else { return }
         let people = [BlogSpaces.accounts, "names"]
-        try await add([.signedIn, .role(TokenRecord.adminRole), absent(.members)], toReadersOf: people)
-        if access == .closed { try await add([.signedIn, absent(.closed)], toReadersOf: [BlogSpaces.posts] + people) }
+        try await add(Self.guardOfPeople, toReadersOf: people)
+        guard access == .closed else { return }
+        try await add([.signedIn, Self.absent(.closed)], toReadersOf: [BlogSpaces.posts] + people)
+    }
+
+    /// The clause that hides the members of a site for members.
+    static let guardOfPeople: [Condition] = [.signedIn, .role(TokenRecord.adminRole), absent(.members)]
+
+    private static func absent(_ access: SiteAccess) -> Condition {
+        .absent(space: BlogSpaces.settings, access.fields.map { .value($0) })
     }
 
     private func add(_ clause: [Condition], toReadersOf spaces: [String]) async throws {

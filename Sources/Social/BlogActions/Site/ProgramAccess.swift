@@ -8,8 +8,8 @@ import TupleSpace
 /// A member's key and a program's token are both tokens. Only the role tells a policy which is which, so a token without it is refused.
 package struct ProgramAccess: BlogService {
     /// The role of the tokens that operators create.
-    package static let role = "program"
-    private static let clause: [Condition] = [.role(role), .role(TokenRecord.adminRole), .user(BlogSpaces.server)]
+    package static let role = BlogPolicies.programRole
+    private static let clause = BlogPolicies.programs
 
     package let database: BlogDatabase
 
@@ -22,7 +22,8 @@ package struct ProgramAccess: BlogService {
 
     /// A default policy that an operator has chosen stays as it is.
     func closeUnlessChosen() async throws {
-        if try await admin.policy(of: nil).policy == BlogPolicies.fallback { try await close() }
+        let policy = try await admin.policy(of: nil).policy
+        if [BlogPolicies.fallback, Self.closing(BlogPolicies.fallback)].contains(policy) { try await close() }
     }
 
     /// Does that once for a site whose first account was made by an earlier release.
@@ -38,17 +39,24 @@ package struct ProgramAccess: BlogService {
 
     /// Leaves the spaces to admins and to programs' tokens. It keeps whatever else an operator has put into the default policy.
     package func close() async throws {
-        // The roles come first, so that no running program is refused.
+        // The roles and the adaptors come first, so that no running program is refused.
         try await assignRoles()
-        var policy = try await admin.policy(of: nil).policy ?? Policy()
-        // A member who may set a space's policy could open it again.
-        for right in [\Policy.write, \.read, \.take] + (policy.administer == .nobody ? [] : [\.administer]) {
-            let others = policy[keyPath: right].clauses.filter { $0 != [.signedIn] && $0 != Self.clause }
-            policy[keyPath: right] = Rule(others + [Self.clause])
+        if try await admin.policy(of: BlogSpaces.adaptors).policy == nil {
+            _ = try await admin.setPolicy(BlogPolicies.adaptors, of: BlogSpaces.adaptors)
         }
-        _ = try await admin.setPolicy(policy, of: nil)
+        _ = try await admin.setPolicy(Self.closing(try await admin.policy(of: nil).policy ?? Policy()), of: nil)
         // A token may have been created meanwhile. And a new key has no session for a moment, so it may have passed for a program's token.
         try await assignRoles()
+    }
+
+    static func closing(_ open: Policy) -> Policy {
+        var policy = open
+        // A member who may set a space's policy could open it again.
+        for right in [\Policy.write, \.read, \.take] + (policy.administer == .nobody ? [] : [\.administer]) {
+            let others = policy[keyPath: right].clauses.filter { $0 != [.signedIn] && $0 != clause }
+            policy[keyPath: right] = Rule(others + [clause])
+        }
+        return policy
     }
 
     /// Gives the role to every token that is no member's key, and to no other.

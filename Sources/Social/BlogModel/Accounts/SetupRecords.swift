@@ -71,7 +71,7 @@ package enum SignUpSetting {
 package enum ProgramSpacesMark {
     package static let layout = RecordLayout<ChoiceColumn>(
         "program spaces", in: BlogSpaces.settings, limits: .servers(.tiny, .one), onAccountDeletion: .unaffected,
-        afterRestore: .fromBackup)
+        afterRestore: .addedFromLatestState)
 
     package static let fields = layout.fields(choice: .string("closed once"))
 }

@@ -31,6 +31,8 @@ package enum BlogSpaces {
     package static let audit = "audit"
     /// See `PictureRecord` and `PreviewCard`.
     package static let media = "media"
+    /// How far each user's adaptor has announced events by multicast.
+    package static let adaptors = "announcements"
     /// The spaces whose tuples refer to blobs. A picture of a deleted post may be only in the copy that somebody reported.
     package static let withPictures = [media, reports]
 

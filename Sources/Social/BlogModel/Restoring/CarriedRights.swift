@@ -50,6 +50,9 @@ package struct CarriedRights: Equatable, Sendable {
 
     package func knows(_ shape: RecordShape) -> Bool { shape.tag.map((tags ?? Self.firstTags).contains) ?? false }
 
+    /// Whether the state is of a release that left programs' spaces and the list of members open by default.
+    package var predatesPrivacy: Bool { !knows(ProgramSpacesMark.layout.shape) }
+
     /// They are encoded as records of a space without a name, which release 0.3.0 can read and ignores.
     private static let unlisted = ["record", "", "unlisted quote policies"].map { Value.string($0) }
 

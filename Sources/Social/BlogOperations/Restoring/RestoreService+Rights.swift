@@ -1,3 +1,4 @@
+import BlogActions
 import BlogIndexing
 import BlogModel
 import BlogStore
@@ -89,6 +90,7 @@ extension RestoreService {
             guard !BlogPolicies.former.contains(where: { $0.space == space && $0.policy == current[space] }) else {
                 return false
             }
+            if later.predatesPrivacy, AccountService.isRenewal(current[space], of: policy) { return false }
             // The servers choose among their own policies by themselves.
             let isOwn = [policy, current[space]].allSatisfy { BlogPolicies.isBuiltIn($0, of: space) }
             return policy != current[space] && !isOwn

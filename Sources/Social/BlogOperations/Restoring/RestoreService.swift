@@ -144,6 +144,7 @@ package struct RestoreService: BlogService {
             groups = try await CarriedGroups(database: database).changes(toReach: later, rights, for: keys)
             try await list(actions + changes.actions + groups.actions, restoredAt: restored)
             for part in [changes, events.changes] { try await apply(part, rights, writer) }
+            if rights.predatesPrivacy { try await accounts.renewPrivacy() }
         } else {
             try await list(actions, restoredAt: restored)
         }

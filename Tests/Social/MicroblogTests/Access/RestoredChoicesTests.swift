@@ -33,7 +33,7 @@ struct RestoredChoicesTests {
         "ends within an hour, and counts only with its session, password or link": [
             "held form", "recent sign-in", "sign-in code",
         ],
-        "is written again after a restore": ["introduced", "program spaces"],
+        "is written again after a restore": ["introduced"],
         "informs the moderators": ["reports", "assigned", "former-follower", "refused post"],
         "concerns only the servers' work": [
             "accepted risk", "backup place",
