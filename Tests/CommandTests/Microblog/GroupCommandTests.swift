@@ -18,6 +18,8 @@ struct GroupCommandTests {
                 return said
             }
             try await run("admin user create ada --role admin")
+            try await run("admin access open")
+            try await run("admin site --post-length 500")
             try await run("admin user create bob")
             try await run("admin group create Board --owner ada", says: "is private; members post there with !board")
             try await run("admin group create News --owner ada --open --posters owners")

@@ -24,7 +24,7 @@ struct MembersCommandTests {
             #expect(try await cluster.run(["post", "--members-only", "secret one"], environment: ada).code == 0)
             #expect(try await cluster.run(["admin", "access", "members"]).output == "access: members\n")
             let history = #"{"name":"ada","event":"write","message":["ada","old","a history"]}"# + "\n"
-            let refused = try await cluster.run(["import", "-"], input: history)
+            let refused = try await cluster.run(["import", "-"], environment: ada, input: history)
             #expect(refused.code == 1 && refused.errors.contains("these posts would be public"))
             #expect(try await cluster.run(["post", "secret two"], environment: ada).output.contains("for members"))
             #expect(try await cluster.run(["post", "--no-members-only", "welcome"], environment: ada).code == 0)

@@ -70,6 +70,7 @@ struct PostCommandTests {
                 return String(try #require(key.firstMatch(of: #/"token":"([^"]+)"/#)?.1, "\(key)"))
             }
             let ada = try await account("ada", role: "admin")
+            try #require(try await cluster.run(["admin", "access", "open"]).code == 0)
             let (bob, eve) = (try await account("bob"), try await account("eve"))
             let covered = #"{"status":"@bob The gardener #novels","spoiler_text":"Who did it"}"#
             #expect(try await send("/api/v1/statuses", covered, as: ada).contains("Who did it"))
