@@ -31,6 +31,7 @@ from browsing import (
     token,
 )
 from outages import get_past_faults
+from servers import wait_until
 
 SECRET, HERE, THERE, PID = sys.argv[1], sys.argv[2], sys.argv[3], int(sys.argv[4])
 # Colours, width, and whether there is script: all pages are tried so. On a phone in the dark most goes wrong.
@@ -452,6 +453,29 @@ def add_picture(page, description):
     expect(page.get_by_role("button", name="Remove")).to_be_visible()
 
 
+def post_a_draft_at_once(alice):
+    """The text of a draft is back before its picture. A post that is sent in between has both."""
+    page = alice.context.new_page()
+    page.goto(f"{HERE}/latest")
+    page.locator("#message").fill("Kept with its picture")
+    add_picture(page, "A slow picture")
+    page.locator("#description1").blur()
+    is_stored = """async () => {
+        const [draft] = await (await caches.open("drafts")).matchAll();
+        return (await draft?.text())?.includes("A slow picture");
+    }"""
+    wait_until(lambda: page.evaluate(is_stored), "the picture is stored")
+    page.add_init_script("""
+        const pressed = new Promise((done) => addEventListener("submit", done, true));
+        caches.open = (name) => pressed.then(() => CacheStorage.prototype.open.call(caches, name));
+    """)
+    page.reload()
+    expect(page.locator("#message")).to_have_value("Kept with its picture")
+    page.get_by_role("button", name="Post", exact=True).click()
+    expect(page.locator("article", has_text="Kept with its picture").get_by_alt_text("A slow picture")).to_be_visible()
+    page.close()
+
+
 def sign_out_elsewhere(bob):
     bob.goto(f"{THERE}/latest")
     bob.locator("#message").fill("Written while signed out")
@@ -522,6 +546,22 @@ def goes_on(page, link):
     return other.value
 
 
+def post_while_the_draft_arrives(page, opener):
+    """A page may have the draft from an earlier visit, and get the other server's copy only during the upload."""
+    # The first upload lasts until the page aborts it. `page.route` would turn off the cache, which the offline page needs.
+    page.evaluate("""() => {
+        const { send } = XMLHttpRequest.prototype;
+        XMLHttpRequest.prototype.send = function () {
+            XMLHttpRequest.prototype.send = send;
+            this.abort = () => this.dispatchEvent(new Event("loadend"));
+            window.isUploading = true;
+        };
+    }""")
+    page.get_by_role("button", name="Post", exact=True).click()
+    wait_until(lambda: page.evaluate("window.isUploading"), "the upload has begun")
+    opener.evaluate("asked.then(({ data, origin, source }) => dispatchEvent(new MessageEvent('message', { data, origin, source })))")
+
+
 def journey(browser):
     # No page asks anybody else for anything.
     elsewhere = []
@@ -540,6 +580,7 @@ def journey(browser):
     picture_and_repeated_form(alice)
     write_on_meanwhile(alice)
     leave_a_draft(alice)
+    post_a_draft_at_once(alice)
     moderate(alice, bob)
     watch_the_tuplespace(alice, bob)
     many_tabs(alice)
@@ -611,12 +652,13 @@ def journey(browser):
     alice.goto(f"{HERE}//stranger.example/")
     assert alice.locator("#offline a").first.evaluate("link => link.hostname") == "127.0.0.1"
     alice.goto(f"{HERE}/latest")
+    alice.evaluate("() => { window.asked = new Promise((done) => addEventListener('message', done)); }")
     there = goes_on(alice, alice.locator(".servers").get_by_role("link").first)
+    post_while_the_draft_arrives(there, alice)
+    # Until there is another leader the page tries again by itself.
+    expect(there.locator("article", has_text="Still here")).to_be_visible()
     alice.close()
     alice = there
-    # Until there is another leader the page tries again by itself.
-    alice.get_by_role("button", name="Post", exact=True).click()
-    expect(alice.locator("article", has_text="Still here")).to_be_visible()
     expect(alice.get_by_alt_text("Some noise")).to_be_visible()
     # The offline page links to the same page on another server.
     alice.goto(f"{HERE}/@bob")

@@ -73,7 +73,8 @@ const startUpload = (input) => {
   showProgress(form);
   const result = upload(file, token, stop.signal, (share) => note({ share })).then((state) => {
     note({ isDone: true });
-    if (stop.signal.aborted) return { problem: true };
+    // A draft from another server may have replaced the file. The post then waits for that one.
+    if (stop.signal.aborted) return input.files[0] ? startUpload(input) : { problem: true };
     if (!state.id) uploads.delete(input);
     if (state.thumbnail) slot.querySelector(".thumbnail:empty")?.append(make("img", { src: state.thumbnail, alt: "" }));
     if (state.problem) {

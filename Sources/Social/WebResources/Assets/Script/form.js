@@ -79,10 +79,7 @@ const offerDiscarding = (form) => {
   });
 };
 
-const prepared = new WeakSet();
-export const prepare = async (form) => {
-  if (prepared.has(form)) return;
-  prepared.add(form);
+const setUp = async (form) => {
   learnTexts(form.querySelector("[data-texts]"));
   const { message, user, whole } = form.elements;
   const media = form.querySelector("[name^=media]");
@@ -110,6 +107,10 @@ export const prepare = async (form) => {
   if (readers) readers.value = tabMemory.get("sending to") || readers.value;
   form.requestSubmit();
 };
+
+// Sets a form up, once. The promise is fulfilled when the form has its whole draft.
+const prepared = new WeakMap();
+export const prepare = (form) => prepared.get(form) || prepared.set(form, setUp(form)).get(form);
 const prepareAll = () => all(".post-form").forEach(prepare);
 prepareAll();
 new MutationObserver(prepareAll).observe(document.body, { childList: true, subtree: true });

@@ -165,6 +165,7 @@ document.addEventListener("submit", async (event) => {
   if (form.ariaBusy) return;
   const line = form.querySelector(".sending");
   tell(form);
+  await prepare(form);
   await whenAdded();
   // The line may now say that a file was refused. A post that is sent again after a reload needs no reminder.
   if (form.ariaBusy || line.textContent || event.submitter && remind(form)) return;
