@@ -255,6 +255,12 @@ public struct HiddenTuple: Equatable, Sendable {
         self.reservation = reservation
         self.milliseconds = milliseconds
     }
+
+    /// Whether the tuple has been hidden since it was written. A transaction numbers its reservations right after its tuples, while
+    /// each millisecond adds 65,536 to the numbers of later commands.
+    package var isDelayed: Bool {
+        reservation.map { $0.rawValue <= stored.id.rawValue + UInt64(Limits.steps) } ?? false
+    }
 }
 
 public struct SpaceSummary: Equatable, Sendable {

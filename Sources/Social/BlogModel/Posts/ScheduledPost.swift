@@ -19,14 +19,14 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     package var awaitsConversion = false
     /// Whether the post could not be published at its time. The post then waits until the author publishes or moves it.
     package var isHeld = false
-    /// A random number that tells apart posts with the same content, because transactions find tuples by their content.
+    /// A number that tells apart posts with the same content, because transactions find tuples by their content.
     private var mark: UInt64
 
-    package init(by name: AccountName, _ draft: Draft, at time: WallTime) {
+    package init(by name: AccountName, _ draft: Draft, at time: WallTime, mark: UInt64 = .random(in: 0..<1 << 62)) {
         by = name
         self.draft = draft
         self.time = time
-        mark = .random(in: 0..<1 << 62)
+        self.mark = mark
     }
 
     private func pollLength(from start: WallTime) -> TimeSpan {

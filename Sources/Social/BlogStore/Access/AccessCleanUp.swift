@@ -6,8 +6,9 @@ import TupleSpace
 
 /// Does the work that is left after an `AccessEnd`. The request that ends the access calls it, and a job does so after a crash.
 ///
-/// Nothing that waits here has any effect: a push subscription needs its session, and no post is published before this has run. Below
-/// `FeatureLevels.revocations`, it also removes a token that was made during the decision. Several servers may do this at once.
+/// A push subscription needs its session, and no scheduled post is published before this has run. Only a delayed tuple can take effect
+/// meanwhile. Below `FeatureLevels.revocations`, it also removes a token that was made during the decision. Several servers may do this
+/// at once.
 package struct AccessCleanUp: BlogService {
     package let database: BlogDatabase
 
@@ -61,12 +62,16 @@ package struct AccessCleanUp: BlogService {
     }
 
     private func holdPosts(of name: AccountName, before end: TupleID) async throws {
+        // This comes first, because a hidden tuple may be a scheduled post.
+        let hidden = HiddenWrites(database: database)
+        let delayed = try await hidden.releaseAllButPosts(of: name, before: end)
         let posts = try await records(.scheduled, of: name).filter { $0.id < end }
             .compactMap { ScheduledPost($0.record, id: $0.id) }.filter { !$0.isHeld }
-        guard !posts.isEmpty else { return }
+        guard !posts.isEmpty || !delayed.isEmpty else { return }
         // Tell first, so that a crash cannot leave posts held without a notice.
         let reason = Phrase("It was scheduled before your account was secured or locked.")
         await database.tell(name, of: .scheduledPostFailed, key: end.rawValue, reason)
+        try await delayed.forEachConcurrently { try await hidden.hold($0) }
         for post in posts { try await database.hold(post) }
     }
 

@@ -132,6 +132,47 @@ struct AccessEndTests {
         }
     }
 
+    @Test("holds the posts that a key has delayed, and leaves nothing else of the account to appear later")
+    func delayedTuples() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, server) = (test.microblog, test.raw(BlogSpaces.server))
+            func delay(_ fields: [Value], in space: String = BlogSpaces.posts, as name: String = "bob") async throws {
+                let step = Transaction.Step.writeHidden(
+                    space: space, .init(fields), lease: .forever, until: .after(milliseconds: 600_000))
+                _ = try await test.raw(name).run(Transaction([.init(.always, [step])]))
+            }
+            func post(_ text: String, by name: String = "bob") -> [Value] { [name, "tea", text].map(Value.string) }
+            func texts() async throws -> [String] {
+                try await blog.database.readAll(Timeline.everyone.template, from: BlogSpaces.posts)
+                    .compactMap { Post($0)?.message }
+            }
+            _ = try await test.raw("bob").write(Tuple(post("reserved")), to: BlogSpaces.posts, key: nil)
+            await test.store.pass(milliseconds: 1)
+            _ = try await test.raw("bob").perform(
+                .reserve(
+                    space: BlogSpaces.posts, template: Timeline.everyone.template, timeout: .none,
+                    reservationMilliseconds: 600_000), key: nil)
+            for _ in 1...2 { try await delay(post("planted")) }
+            try await delay(post("by Carol", by: "carol"), as: "carol")
+            let scheduled = ScheduledPost(by: "bob", Draft(message: "wrapped"), at: blog.clock.now + .hours(1))
+            try await delay(scheduled.record(by: "bob").fields, in: BlogSpaces.own)
+
+            try await recoverAndCrash(test)
+            try await delay(post("by the owner"))
+            try await AccessCleanUp(database: blog.database).finish()
+            #expect(try await texts() == ["reserved"])
+            #expect(try await server.hidden(in: BlogSpaces.own).tuples.isEmpty)
+            let owner = try await blog.sessions.signIn(name: "bob", password: Self.password, application: "").user
+            try await eventually("the posts are held") {
+                blog.posts.scheduledPosts(StatusPage(limit: 9), of: owner).filter(\.isHeld).map(\.draft.message)
+                    .sorted()
+                    == ["planted", "planted", "wrapped"]
+            }
+            await test.store.pass(milliseconds: 600_000)
+            #expect(try await texts() == ["reserved", "by Carol", "by the owner"])
+        }
+    }
+
     @Test("by a pause lets scheduled posts wait until the account resumes")
     func pause() async throws {
         try await TestMicroblog.use { test in
