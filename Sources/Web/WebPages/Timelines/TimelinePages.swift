@@ -117,6 +117,9 @@ struct TimelinePages: PageArea {
             isKnown: !page.statuses.isEmpty || accounts.isSomebody(timeline, for: reader),
             site.current, say)
         if timeline == .everyone { words.path = viewer.latestPostsPath }
+        if reader == nil, viewer.access != .open {
+            words.emptyText = say("There are no public posts here. Members see more.")
+        }
         if let tab, case .user(let name) = timeline {
             words.path += tab.rawValue
             words.emptyText = personViews.emptyText(of: name, on: tab, for: viewer)
