@@ -4,7 +4,7 @@ import HTTPServer
 import Microblog
 import ZeroMQ
 
-/// Whom a server obeys before the site has an admin.
+/// Decides whom a server obeys before the site has an admin.
 extension ServePlan {
     /// Call this once the addresses and the certificate are known.
     mutating func decideAboutStrangers(_ settings: Settings) throws(CLIError) {

@@ -19,7 +19,7 @@ extension FederationService {
     /// - Parameter name: in the account's own spelling. The account may be deleted.
     package func exposure(of name: AccountName) -> RemoteExposure {
         index.read { state in
-            if state.outsiders.isKnownElsewhere(name) { return .profile }
+            if state.outsiders.isKnownRemotely(name) { return .profile }
             guard state.federation.isOn, state.accounts[name.key]?.role == .admin else { return .nothing }
             let admins = state.accounts.all.filter { $0.role == .admin && $0.standing == .active }
             return admins.min { $0.id < $1.id }?.name == name ? .handle : .nothing
@@ -70,7 +70,7 @@ extension FederationService {
                 // A request to follow the member does not count, because any stranger can send one.
                 let people = state.requests.asked(by: name).union(state.people.followed(by: name).keys)
                     .union(state.followers.names(of: name))
-                return state.outsiders.isKnownElsewhere(name) || people.contains(where: \.isRemote)
+                return state.outsiders.isKnownRemotely(name) || people.contains(where: \.isRemote)
             }
             if isKnown { try await introduce(name) }
         }

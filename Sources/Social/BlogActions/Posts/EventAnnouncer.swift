@@ -52,7 +52,7 @@ struct EventAnnouncer: BlogService {
             .invalid, "People will be told of this change within two minutes. Then you can delete this post.")
     }
 
-    /// What the deletion of an event does to its news. At most a cancellation stays, which only the listeners can read.
+    /// The change that the deletion of an event makes to its news. At most a cancellation stays, which only the listeners can read.
     func update(deleting event: Post, by user: SignedInUser) async throws -> NewsUpdate {
         guard let plan = event.details.event else { return NewsUpdate() }
         let (former, pause) = try await present(of: event.id)

@@ -20,7 +20,7 @@ package struct Outsiders {
     package func hide(_ name: AccountName, from reader: Reader?) -> Bool { include(reader) && !isPublic(name) }
 
     /// Whether other instances may have the person's profile.
-    package func isKnownElsewhere(_ name: AccountName) -> Bool {
+    package func isKnownRemotely(_ name: AccountName) -> Bool {
         !hide(name, from: nil) || state.settings.introduced.contains(name)
             || !state.people.records(.alias, of: name).isEmpty
     }

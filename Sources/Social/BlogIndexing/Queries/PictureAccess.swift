@@ -40,7 +40,7 @@ package struct PictureAccess {
 
     /// Whether everybody may see the person's avatar and header. Other instances fetch them without a signature.
     package func hasPublicProfile(_ name: AccountName) -> Bool {
-        state.members.access != .closed && state.outsiders.isKnownElsewhere(name)
+        state.members.access != .closed && state.outsiders.isKnownRemotely(name)
     }
 
     package func isOnProfile(picture image: TupleID, of owner: AccountName) -> Bool {
