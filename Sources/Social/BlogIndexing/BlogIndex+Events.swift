@@ -71,10 +71,7 @@ extension BlogIndex.State {
         if let old {
             switch old {
             case .boost(let name, let post, _):
-                let readers =
-                    audiences.isClosedBoost(of: post, by: name)
-                    ? PostReaders.only(Set(followers.names(of: name))) : audiences.readers(of: post)
-                gone = .removed(event.tuple.id, by: name, readers: readers)
+                gone = .removed(event.tuple.id, by: name, readers: audiences.readers(ofBoostOf: post, by: name))
             // Apps must reload their filters after a deletion, too.
             case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
             case .record(let record) where record.kind == .announcementReaction: gone = .fact(old, id: event.tuple.id)

@@ -188,7 +188,7 @@ class Filling:
             self.people[FORMER].api("DELETE", f"{STATUSES}/{deleted['id']}")
         self.people[QUIET].api("POST", f"{STATUSES}/{self.public_post}/favourite")
         if not self.site.federates:
-            self.people[QUIET].api("POST", f"{STATUSES}/{self.public_post}/reblog")
+            self.add_post(QUIET, self.people[QUIET].api("POST", f"{STATUSES}/{self.public_post}/reblog")["id"])
 
     def add_posts_for_members(self) -> None:
         kind, author = "posts for members", self.people[AUTHOR]

@@ -72,6 +72,20 @@ struct OutsiderTests {
         }
     }
 
+    @Test("cannot open a hidden member's boost by its id")
+    func boost() async throws {
+        try await Club.use { club in
+            try await club.admin.setAccess(.members)
+            let post = try await club.post(["local_only": false])
+            for (app, status) in [(club.membersApp, 404), (nil, 200)] {
+                let id = try #require(try await club.ask("POST", "statuses/\(post)/reblog", by: app)["id"]?.string)
+                #expect(try await club.ask("GET", "statuses/\(id)")["reblog"]?["id"]?.string == post)
+                #expect(try await club.client.get("/api/v1/statuses/\(id)").status == status)
+                #expect(try await (club.client.get("/posts/\(id)").status == 404) == (status == 404))
+            }
+        }
+    }
+
     @Test("get the status of a health check, and nothing else about the servers")
     func servers() async throws {
         try await Club.use { club in

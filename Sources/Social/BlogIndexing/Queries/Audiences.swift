@@ -42,6 +42,12 @@ package struct Audiences {
     /// Whether every signed-in user may read a post.
     package func isForAllMembers(_ post: TupleID) -> Bool { state.commonAccess(amongMembers: true).allows(post) }
 
+    func readers(ofBoostOf post: TupleID, by booster: AccountName) -> PostReaders {
+        if isClosedBoost(of: post, by: booster) { return .only(Set(state.followers.names(of: booster))) }
+        let readers = readers(of: post)
+        return readers == .everybody && state.outsiders.hide(booster, from: nil) ? .members : readers
+    }
+
     /// The users who may read a post. Some of them may block the author, or be blocked: see `isBlocked`.
     func readers(of post: TupleID) -> PostReaders {
         guard let header = state.posts[post] else { return .only([]) }

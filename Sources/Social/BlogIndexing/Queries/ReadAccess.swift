@@ -12,7 +12,7 @@ import TupleSpace
 /// 3. A block between the reader and the author, or the booster, hides the post. But no block hides a post from the
 ///    owners of its group, and a former member's block hides no event that the group keeps.
 /// 4. A boost is hidden if the booster is suspended, or made it for followers only and the reader is none. Only the
-///    booster sees one that lacks the author's consent.
+///    booster sees one that lacks the author's consent. The boosts of a hidden member are not for `Outsiders`.
 /// 5. Authors read their own posts, except for the events that a private group has kept: see `TopicState.keeps`.
 /// 6. The posts of suspended people are hidden. A group's owners still read its events, to cancel them.
 /// 7. A private topic or group shows its posts only to its readers.
@@ -39,6 +39,7 @@ package struct ReadAccess {
     package private(set) var isMember: Bool
     /// Visitors see a remote post only below a local one: this site does not publish what remote users say to each other.
     private var seesAllRemotePosts: Bool
+    private var isOutsider: Bool
     private var obeysBlocks = true
 
     init(for reader: Reader?, in state: BlogIndex.State) {
@@ -47,6 +48,7 @@ package struct ReadAccess {
         person = reader.name.flatMap { state.people.number(of: $0) }
         isMember = reader.name.map { !$0.isRemote } ?? false
         seesAllRemotePosts = reader != nil
+        isOutsider = state.outsiders.include(reader)
         for key in state.topicRights.privateHashtags where !state.topicRules.isVisible(key, to: reader.name) {
             if let topic = state.topics.number(ofKey: key) { closedTopics.insert(topic) }
         }
@@ -57,6 +59,7 @@ package struct ReadAccess {
         self.init(for: nil, in: state)
         isMember = amongMembers
         seesAllRemotePosts = true
+        isOutsider = isOutsider && !amongMembers
     }
 
     /// The same access without rule 3. For example, people may report somebody who blocks them.
@@ -91,6 +94,7 @@ package struct ReadAccess {
     private func allowsBoost(_ id: TupleID, of post: TupleID, by booster: PersonID) -> Bool {
         if isBlocked(booster) || isSuspended(booster) { return false }
         let name = state.people.name(of: booster)
+        if isOutsider, !state.outsiders.isPublic(name), !follows(booster) { return false }
         if booster != person, state.boostRules.permission(toBoost: post, for: name, id) != .given { return false }
         return !state.audiences.isClosedBoost(of: post, by: name) || follows(booster)
     }
