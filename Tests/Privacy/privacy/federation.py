@@ -13,6 +13,8 @@ from .walk import REMOTE, Viewer, Walk
 
 # The author approves the first, and never answers the second.
 FOLLOWER, STRANGER = REMOTE, "emil@e.example"
+# This actor has no document, so no signature of it is valid.
+NOBODY = "https://e.example/nobody"
 
 
 def turn_on(site: Site) -> None:
@@ -28,9 +30,8 @@ def has_actor(site: Site, name: str) -> bool:
     return record.status == site.others.fetch(site.front, FOLLOWER, f"/users/{name}").status == 200
 
 
-def follow(site: Site, remote: str, name: str) -> int:
+def follow(site: Site, actor: str, name: str) -> int:
     """Returns the inbox's status."""
-    actor = actor_id(remote)
     activity = {"id": f"{actor}/follows/{uuid4()}", "type": "Follow", "actor": actor, "object": f"{SITE}/users/{name}"}
     return site.others.deliver(site.front, CONTEXT | activity).status
 
@@ -39,10 +40,11 @@ def remote_followers(walk: Walk, filling: Filling) -> None:
     """Remote people ask to follow a hidden member, and a member whom other members may follow without approval."""
     site, author = walk.site, filling.people[AUTHOR]
     author.api("PATCH", f"{ACCOUNTS}/update_credentials", locked=False)
-    if (status := follow(site, STRANGER, QUIET)) != follow(site, STRANGER, UNUSED):
-        walk.findings.add("instance can tell that a member exists", "POST /inbox", f"only a follow of {QUIET} has status {status}")
+    for actor in (NOBODY, actor_id(STRANGER)):
+        if (status := follow(site, actor, QUIET)) != follow(site, actor, UNUSED):
+            walk.findings.add("instance can tell that a member exists", "POST /inbox", f"only a follow of {QUIET} has status {status}")
     for remote in (STRANGER, FOLLOWER):
-        follow(site, remote, AUTHOR)
+        follow(site, actor_id(remote), AUTHOR)
 
     def listed(path: str) -> dict[str, str]:
         return {account["acct"]: account["id"] for account in author.api("GET", path)}

@@ -20,6 +20,11 @@ extension FederationService: KnownState {
     /// Suspended members count, so that their messages are there when the suspension ends.
     package func isLocalUser(_ name: String) -> Bool { index.read { $0.isLocal(AccountName(name)) } }
 
+    /// The inbox responds and fetches by this. So it treats a hidden member like an unused name, until the activity is applied.
+    package func mayBeLocalUser(_ name: String) -> Bool {
+        index.read { $0.outsiders.include(nil) } || isLocalUser(name)
+    }
+
     package func post(uri: String) -> KnownPost? {
         index.read { state in
             let id: TupleID

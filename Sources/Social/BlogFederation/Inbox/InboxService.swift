@@ -76,6 +76,11 @@ package struct InboxService: BlogService {
         let name = AccountName(activity.person.name)
         var transaction = BlogTransaction(federating: .nothing)
         switch activity.kind {
+        // The actor is stored all the same, or their next activity would tell whether a hidden member has this name.
+        case .follow(let user) where !federation.isLocalUser(user),
+            .refusedFollow(let user) where !federation.isLocalUser(user),
+            .block(let user) where !federation.isLocalUser(user):
+            break
         case .follow(let followed):
             if let refusal = try await refusal(ofCopy: activity, to: AccountName(followed)) { return refusal }
             try await follow(AccountName(followed), activity, &transaction)

@@ -103,7 +103,7 @@ struct Interpreter<Known: KnownState> {
     private func isFollowed(_ person: RemotePerson?) -> Bool { person.map { known.isFollowed($0.name) } ?? false }
 
     private func localUser(_ id: String) -> String? {
-        guard case .person(let name) = site.target(of: id), known.isLocalUser(name) else { return nil }
+        guard case .person(let name) = site.target(of: id), known.mayBeLocalUser(name) else { return nil }
         return name
     }
 

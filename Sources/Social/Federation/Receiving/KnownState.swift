@@ -10,8 +10,8 @@ package protocol KnownState: Sendable {
     func person(keyID: String) -> RemotePerson?
     /// Whether a remote account has this name as its key or handle.
     func isTaken(_ name: String) -> Bool
-    /// Whether an active local account has exactly this user name.
-    func isLocalUser(_ name: String) -> Bool
+    /// Whether a local account has exactly this user name. A site that hides its members says so of every name.
+    func mayBeLocalUser(_ name: String) -> Bool
     /// The local or remote post with this id.
     func post(uri: String) -> KnownPost?
     /// Whether an admin blocks this host, or a domain above it. Ask also with full names, because rules can be about one person.

@@ -70,7 +70,7 @@ struct TestState: KnownState {
 
     func person(id: String) -> RemotePerson? { people.first { $0.id == id } }
     func person(keyID: String) -> RemotePerson? { people.first { $0.keyID == keyID } }
-    func isLocalUser(_ name: String) -> Bool { here.contains(name) }
+    func mayBeLocalUser(_ name: String) -> Bool { here.contains(name) }
     func post(uri: String) -> KnownPost? { posts[uri] }
     func isBlocked(host: String) -> Bool { blockedHosts.contains(host) }
     func isBlocked(_ name: String, _ other: String) -> Bool { blocks.contains([name, other].sorted()) }

@@ -17,7 +17,7 @@ struct GatewayState: KnownState, @unchecked Sendable {
         return RemotePerson(id: id, name: "\(name)@\(RemotePerson.host(of: id))", inbox: "\(id)/inbox")
     }
     func person(keyID: String) -> RemotePerson? { nil }
-    func isLocalUser(_ name: String) -> Bool { name == site.person }
+    func mayBeLocalUser(_ name: String) -> Bool { name == site.person }
     func post(uri: String) -> KnownPost? {
         guard let found = gateway.tuples("limited", SiteTuples.post(uri)).first else { return nil }
         let author = uri.hasPrefix(site.other.address.description) ? site.other.fullName : FederatedWorld.carl.name

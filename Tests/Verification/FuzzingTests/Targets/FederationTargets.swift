@@ -241,7 +241,7 @@ private struct MadeUpState: KnownState {
         return person
     }
     func person(keyID: String) -> RemotePerson? { person(id: keyID) }
-    func isLocalUser(_ name: String) -> Bool { chance("here", name) }
+    func mayBeLocalUser(_ name: String) -> Bool { chance("here", name) }
     func post(uri: String) -> KnownPost? {
         guard chance("post", uri) else { return nil }
         return KnownPost(
