@@ -59,6 +59,25 @@ def remote_followers(walk: Walk, filling: Filling) -> None:
     author.api("PATCH", f"{ACCOUNTS}/update_credentials", locked=True)
 
 
+def guessing_reply(walk: Walk, filling: Filling) -> None:
+    """A remote reply to a public post mentions a hidden member and an unused name. Visitors must not see which is which."""
+    site, actor = walk.site, actor_id(STRANGER)
+    note = {
+        "id": f"{actor}/notes/{uuid4()}",
+        "type": "Note",
+        "attributedTo": actor,
+        "to": ["https://www.w3.org/ns/activitystreams#Public"],
+        "inReplyTo": f"{SITE}/posts/{filling.public_post}",
+        "content": "Who is there?",
+        "tag": [{"type": "Mention", "href": f"{SITE}/users/{name}"} for name in (QUIET, UNUSED)],
+    }
+    site.others.deliver(site.front, CONTEXT | {"id": f"{note['id']}/activity", "type": "Create", "actor": actor, "object": note})
+    path = f"{STATUSES}/{filling.public_post}/context"
+    wait_until(lambda: "Who is there?" in site.line.request("GET", path).text, "visitors see the remote reply", PATIENCE)
+    if QUIET in (thread := site.line.request("GET", path).text) and UNUSED not in thread:
+        walk.findings.add("visitor can tell that a member exists", "a remote reply", excerpt(thread.encode(), QUIET))
+
+
 def deliveries(walk: Walk, instance: Viewer, filling: Filling) -> None:
     """Hidden members act. A public post follows, so that its delivery shows when the others would have arrived."""
     site, quiet = walk.site, filling.people[QUIET]

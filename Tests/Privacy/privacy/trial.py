@@ -179,4 +179,5 @@ class Trial:
         if self.has_marked_contact:
             federation.contact(walk, instance)
         federation.deliveries(walk, instance, filling)
+        federation.guessing_reply(walk, filling)
         federation.exceptions(site, filling)

@@ -121,6 +121,8 @@ package struct StatusBuilder {
             }
         }
         view.mentioned = state.mentions.accounts(in: post)
+        // A stranger could otherwise mention names, and see which ones are members.
+        if post.remote != nil { view.mentioned.removeAll { state.outsiders.hide($0.name, from: reader) } }
         view.visibilityForApps = post.audience.visibilityForApps(on: state.members.access)
         view.emoji = state.emoji.all(in: post)
         if let origin = post.remote { addCounts(of: origin, post.id, to: &view) }
