@@ -76,6 +76,7 @@ package final class ImportService: BlogService {
         try exports.memory.beginImport(by: user.name)
         defer { exports.memory.endImport(by: user.name) }
         let known = try await exports.export(of: user)
+        try checkFollowers(of: user.name, mayRead: export, over: known)
         var export = export
         if let site = export.site, federation.ownAddress?.owns(site) != true {
             // A local user with the same name is somebody else.
@@ -88,6 +89,20 @@ package final class ImportService: BlogService {
         try await ImportHandover(imports: self, user: user).run(
             remote.rows, retrying: remote.all, skipped: skipped, &result)
         return result
+    }
+
+    /// An import turns on the approval of followers, but that keeps the present ones.
+    private func checkFollowers(of name: AccountName, mayRead export: AccountExport, over known: AccountExport)
+        throws(BlogError)
+    {
+        guard export.personal.preferences.approvesFollowers, !known.personal.preferences.approvesFollowers,
+            (export.posts + export.scheduled).contains(where: { $0.visibility == .private }),
+            index.read({ !$0.followers.names(of: name).isEmpty })
+        else { return }
+        throw BlogError(
+            .conflict,
+            "These posts were only for approved followers, but people follow you here without approval. Turn on “I approve who follows me” in your preferences, remove the followers who should not read the posts, and import again."
+        )
     }
 
     /// Imports the entries that need no other instance.
