@@ -121,10 +121,15 @@ struct PostCommand: AsyncParsableCommand {
             isForGroup
                 ? "a post in a group needs `starling login` as \(author)"
                 : "a members-only post needs `starling login` as \(author); --no-members-only makes a public post")
+        let name: String
         do {
-            let name = try await web.ask("/api/v1/accounts/verify_credentials").member("acct")
-            guard name?.lowercased() == author.lowercased() else { throw needsLogin }
+            name = try await web.ask("/api/v1/accounts/verify_credentials").member("acct") ?? ""
         } catch let error as CLIError where error.exitCode == .notPermitted { throw needsLogin }
+        guard name.lowercased() == author.lowercased() else {
+            throw CLIError(
+                .notPermitted,
+                "the key is \(name.harmless())'s: add --user \(name.harmless()), or use `starling login` as \(author)")
+        }
         // A server of an earlier release would ignore `local_only`, and publish the post.
         guard try await web.ask("/api/v2/instance")["configuration"]?["statuses"]?["local_only"]?.isTrue == true else {
             throw CLIError(.failed, "members-only posts work once all servers of this site have been updated")

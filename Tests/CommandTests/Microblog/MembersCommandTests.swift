@@ -27,6 +27,8 @@ struct MembersCommandTests {
             let refused = try await cluster.run(["import", "-"], environment: ada, input: history)
             #expect(refused.code == 1 && refused.errors.contains("these posts would be public"))
             #expect(try await cluster.run(["post", "secret two"], environment: ada).output.contains("for members"))
+            let other = try await cluster.run(["post", "--user", "bob", "secret three"], environment: ada)
+            #expect(other.code == 4 && other.errors.contains("add --user ada"), "\(other.errors)")
             #expect(try await cluster.run(["post", "--no-members-only", "welcome"], environment: ada).code == 0)
             let open = try await cluster.run(["timeline"]).output
             #expect(open.contains("welcome") && !open.contains("secret"))
