@@ -6,7 +6,8 @@ import Testing
 struct TokenRevocationTests {
     private static let space = TokenRevocation.space
     /// Ends ann's tokens but the second, and bob's first one.
-    private static let revocation = TokenRevocation(users: ["ann"], digests: [.test(3)], kept: [.test(2)])
+    private static let revocation = TokenRevocation(
+        users: ["ann"], digests: [.test(3)], kept: [.test(2)], spaces: ["posts"])
 
     private func site(level: UInt32 = FeatureLevels.revocations, writers: [Condition]? = nil) -> TestMachine {
         var test = TestMachine(level: level)
@@ -29,7 +30,8 @@ struct TokenRevocationTests {
     }
 
     private func records(_ test: TestMachine) -> Reply {
-        test.machine.answer(.count(space: Self.space, template: Template([.any, .any, .any, .any])), as: .operator)
+        test.machine.answer(
+            .count(space: Self.space, template: Template([.any, .any, .any, .any, .any])), as: .operator)
     }
 
     @Test(
@@ -39,6 +41,28 @@ struct TokenRevocationTests {
         var test = site()
         #expect(revoke(in: &test, as: caller) == nil)
         #expect(tokens(test) == [2, 4, 5] && records(test) == .count(0))
+    }
+
+    @Test("postpones the users' delayed tuples in the named spaces, from its level on", arguments: [true, false])
+    func postponement(hasLevel: Bool) {
+        var test = site(level: FeatureLevels.revocations - (hasLevel ? 0 : 1))
+        let day = TokenRevocation.postponementMilliseconds
+        for (user, space, delay) in [
+            ("ann", "posts", 5), ("ann", "posts", 2 * day), ("bob", "posts", 5), ("ann", "jobs", 5),
+        ] {
+            let step = Transaction.Step.writeHidden(
+                space: space, .init([.value(.int(1))]), lease: .forever, until: .after(milliseconds: delay))
+            #expect(test.send(.statement(Transaction([.init(.always, [step])])), as: user)?.failure == nil)
+        }
+        #expect(revoke(in: &test, as: Credential.serverName) == nil)
+        func rests(in space: String) -> [UInt64]? {
+            guard
+                case .hidden(let tuples, _) = test.machine.answer(
+                    .hidden(space: space, after: nil, limit: 9), as: .operator)
+            else { return nil }
+            return tuples.map(\.milliseconds)
+        }
+        #expect(rests(in: "posts") == [hasLevel ? day : 5, 2 * day, 5] && rests(in: "jobs") == [5])
     }
 
     @Test("removes none if a later step fails")

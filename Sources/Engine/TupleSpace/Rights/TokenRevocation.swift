@@ -1,12 +1,14 @@
 import ByteCoding
 
-/// A record by which a server's transaction also ends tokens, which are no tuples: `("revoked tokens", users, digests, kept)`.
+/// A record by which a server's transaction also ends tokens, which are no tuples: `("revoked tokens", users, digests, kept, spaces)`.
 ///
 /// From `FeatureLevels.revocations` on, apply removes the tokens in place of storing the record. Below that level, the record stays
-/// until a server has removed them.
+/// until a server has removed them, and `spaces` has no effect.
 public struct TokenRevocation: Equatable, Sendable {
     public static let tag = "revoked tokens"
     public static let space = "settings"
+    /// The lease time that servers get for handling the hidden tuples in `spaces`.
+    static let postponementMilliseconds: UInt64 = 86_400_000
 
     /// All tokens of these users end. Names are compared as bytes.
     public var users: [String]
@@ -14,22 +16,27 @@ public struct TokenRevocation: Equatable, Sendable {
     public var digests: [TokenDigest]
     /// These tokens stay, although they belong to one of the users.
     public var kept: [TokenDigest]
+    /// The tuples that the users have delayed or reserved in these spaces stay hidden for at least another day.
+    public var spaces: [String]
 
-    public init(users: [String] = [], digests: [TokenDigest] = [], kept: [TokenDigest] = []) {
-        (self.users, self.digests, self.kept) = (users, digests, kept)
+    public init(users: [String] = [], digests: [TokenDigest] = [], kept: [TokenDigest] = [], spaces: [String] = []) {
+        (self.users, self.digests, self.kept, self.spaces) = (users, digests, kept, spaces)
     }
 
     public init?(_ fields: [Value]) {
         var rest = fields[...]
         guard rest.popFirst() == .string(Self.tag), let users = Self.texts(rest.popFirst()),
-            let digests = Self.texts(rest.popFirst()), let kept = Self.texts(rest.popFirst()), rest.isEmpty
+            let digests = Self.texts(rest.popFirst()), let kept = Self.texts(rest.popFirst()),
+            let spaces = Self.texts(rest.popFirst()), rest.isEmpty
         else { return nil }
         self.init(
-            users: users, digests: digests.compactMap { TokenDigest($0) }, kept: kept.compactMap { TokenDigest($0) })
+            users: users, digests: digests.compactMap { TokenDigest($0) }, kept: kept.compactMap { TokenDigest($0) },
+            spaces: spaces)
     }
 
     public var fields: [Value] {
-        [.string(Self.tag)] + [users, digests.map(\.text), kept.map(\.text)].map { .list($0.map(Value.string)) }
+        [.string(Self.tag)]
+            + [users, digests.map(\.text), kept.map(\.text), spaces].map { .list($0.map(Value.string)) }
     }
 
     /// The digests of the tokens that end, in ascending order.
@@ -61,6 +68,24 @@ extension StateMachine {
         }
         guard let revocation = decoded.flatMap({ TokenRevocation($0.fields) }) else { return false }
         for digest in revocation.ended(among: rights.tokens.values) { _ = remove(token: digest) }
+        let users = revocation.users.map { Array($0.utf8) }
+        for name in revocation.spaces {
+            guard let number = Array(name.utf8).withUnsafeBytes({ tuples.spaces.number(of: $0) }) else { continue }
+            postponeReservations(of: users, in: number)
+        }
         return true
+    }
+
+    /// An end that is a time of day becomes one in lease time, so that an outage does not use up the postponement.
+    private mutating func postponeReservations(of users: [[UInt8]], in space: UInt16) {
+        var ends: [(id: UInt64, rest: UInt64)] = []
+        reservations.forEach(in: space, afterTuple: 0) { id in
+            if let found = reservations[id], users.contains(found.caller) { ends.append((id, rest(until: found.end))) }
+            return true
+        }
+        for (id, rest) in ends {
+            note(.leased, id)
+            reservations.setEnd(of: id, reservationEnd(max(rest, TokenRevocation.postponementMilliseconds)))
+        }
     }
 }

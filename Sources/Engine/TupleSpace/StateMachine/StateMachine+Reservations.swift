@@ -29,7 +29,7 @@ extension StateMachine {
         reservations.insert(id, reservation)
     }
 
-    private func reservationEnd(_ milliseconds: UInt64) -> UInt64 {
+    func reservationEnd(_ milliseconds: UInt64) -> UInt64 {
         let end = leaseTime.addingReportingOverflow(milliseconds)
         return end.overflow ? .max : end.partialValue
     }

@@ -31,7 +31,7 @@ package struct EndedAccess: Sendable {
 }
 
 extension TokenRevocation {
-    package enum Column: Int, CaseIterable { case users, digests, kept }
+    package enum Column: Int, CaseIterable { case users, digests, kept, spaces }
     package static let layout = RecordLayout<Column>(
         tag, in: space, limits: .servers(.full, .passing),
         onAccountDeletion: .keep(because: "it goes once its tokens have ended"), afterRestore: .fromBackup)

@@ -6,9 +6,9 @@ import TupleSpace
 
 /// Does the work that is left after an `AccessEnd`. The request that ends the access calls it, and a job does so after a crash.
 ///
-/// A push subscription needs its session, and no scheduled post is published before this has run. Only a delayed tuple can take effect
-/// meanwhile. Below `FeatureLevels.revocations`, it also removes a token that was made during the decision. Several servers may do this
-/// at once.
+/// Nothing that waits here has any effect: a push subscription needs its session, no scheduled post is published before this has run,
+/// and delayed tuples are postponed. Below `FeatureLevels.revocations`, they are not, and this also removes a token that was made during
+/// the decision. Several servers may do this at once.
 package struct AccessCleanUp: BlogService {
     package let database: BlogDatabase
 

@@ -195,6 +195,7 @@ struct AccessEnding: BlogService {
         // Operators may spell a name in any way.
         let users = Set(tokens.map(\.user) + [name.text]).sorted()
         let kept = (endsAll ? [] : tokens.map(\.digest)) + [own].compactMap { $0 }
-        plan.revocation = TokenRevocation(users: users, kept: kept)
+        plan.revocation = TokenRevocation(
+            users: users, kept: kept, spaces: kind.holdsScheduledPosts ? HiddenWrites.spaces : [])
     }
 }

@@ -147,7 +147,8 @@ struct AccessEndTests {
                     .compactMap { Post($0)?.message }
             }
             _ = try await test.raw("bob").write(Tuple(post("reserved")), to: BlogSpaces.posts, key: nil)
-            await test.store.pass(milliseconds: 1)
+            // Ids follow the wall clock. A post that is reserved in the millisecond of its writing counts as delayed.
+            try await Task.sleep(for: .milliseconds(3))
             _ = try await test.raw("bob").perform(
                 .reserve(
                     space: BlogSpaces.posts, template: Timeline.everyone.template, timeout: .none,
@@ -158,9 +159,11 @@ struct AccessEndTests {
             try await delay(scheduled.record(by: "bob").fields, in: BlogSpaces.own)
 
             try await recoverAndCrash(test)
+            // The time of all these tuples comes before anybody has cleaned up.
+            await test.store.pass(milliseconds: 600_000)
             try await delay(post("by the owner"))
             try await AccessCleanUp(database: blog.database).finish()
-            #expect(try await texts() == ["reserved"])
+            #expect(try await texts() == ["reserved", "by Carol"])
             #expect(try await server.hidden(in: BlogSpaces.own).tuples.isEmpty)
             let owner = try await blog.sessions.signIn(name: "bob", password: Self.password, application: "").user
             try await eventually("the posts are held") {
