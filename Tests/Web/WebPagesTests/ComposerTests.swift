@@ -128,6 +128,17 @@ struct ComposerTests {
                         && refused.body.contains("\nlater</textarea>"))
             }
             for _ in 1...2 { #expect(try await send(form, by: alice).headers["location"] == "/scheduled") }
+            // The page lists more posts than one page of an app has.
+            for number in 0..<StatusPage.limits.upperBound {
+                let time = ("time", "2098-0\(1 + number % 9)-01T08:00")
+                #expect(
+                    try await send(
+                        [
+                            ("key", "\(1_000_000_000_000_000 + number)"), ("message", "more"), time,
+                            ("zone", "UTC+05:45"),
+                        ], by: alice
+                    ).status == 303)
+            }
             #expect(try await alice.get("/scheduled").body.ranges(of: "2099-01-31T02:15:00Z").count == 1)
             #expect(try await posts(of: alice).isEmpty)
         }

@@ -51,6 +51,11 @@ extension PostService {
 
     private static let noScheduled = BlogError(.notFound, "There is no such scheduled post.")
 
+    /// The newest first, and as many as a user may schedule.
+    package func scheduledPosts(of user: SignedInUser) -> [ScheduledPost] {
+        Array(index.read { $0.ownRecords.scheduled(by: user.name) }.prefix(BlogLimits.scheduledPosts))
+    }
+
     /// The newest first.
     package func scheduledPosts(_ page: StatusPage, of user: SignedInUser) -> [ScheduledPost] {
         page.part(of: index.read { $0.ownRecords.scheduled(by: user.name) }, \.id)

@@ -107,7 +107,7 @@ package struct Frames: PagePart {
     private func reader(_ viewer: Viewer) -> Frame.Reader? {
         viewer.user.map { user in
             let reports = moderation.openReports(for: user)
-            let scheduled = posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
+            let scheduled = posts.scheduledPosts(of: user)
             let missed = scheduled.count { $0.isMissed(at: clock.now) }
             let requests = relationships.requestCount(to: user.name)
             return Frame.Reader(

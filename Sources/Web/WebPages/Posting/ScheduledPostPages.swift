@@ -33,8 +33,7 @@ struct ScheduledPostPages: PageArea {
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
     ) async -> Response {
         let (say, now) = (viewer.say, clock.now)
-        let all = self.posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
-            .withinResponseLimits
+        let all = self.posts.scheduledPosts(of: user).withinResponseLimits
         var records: [TupleID: PictureRecord] = [:]
         for later in all {
             // A video or sound is its post's only attachment. The list is shown even if its state cannot be read.
