@@ -44,13 +44,12 @@ package struct Outsiders {
     /// The number of public members, of their public posts, and of those members who have one above the id.
     package func siteCounts(activeAbove start: TupleID) -> (accounts: Int, posts: Int, active: Int) {
         var counts = (accounts: 0, posts: 0, active: 0)
-        for account in state.accounts.all {
-            guard let person = state.people.number(of: account.name), case let posts = publicPosts(by: person),
-                posts > 0
+        for person in state.people.ids where state.people.publishedPosts(of: person) > 0 {
+            guard state.isLocal(state.people.name(of: person)), case let posts = publicPosts(by: person), posts > 0
             else { continue }
             counts.accounts += 1
             counts.posts += posts
-            if newestPublicPost(by: person) ?? .zero > start { counts.active += 1 }
+            if newestPublicPost(by: person, above: start) != nil { counts.active += 1 }
         }
         return counts
     }
@@ -58,13 +57,14 @@ package struct Outsiders {
     /// The likes or boosts of a post by hidden members. Suspended people are left out, because no count has them.
     func hiddenCount(_ kind: MarkTable.Kind, on post: TupleID) -> Int {
         state.marks.all(kind, on: post).count {
+            guard publicPosts(by: $0.person, upTo: 1) == 0 else { return false }
             let name = state.people.name(of: $0.person)
-            return !isPublic(name) && !state.isSuspended(name)
+            return !name.isRemote && !(state.hasSuspensions && state.isSuspended(name))
         }
     }
 
     private func publicPosts(by person: PersonID, upTo limit: Int = .max) -> Int {
-        let candidates = state.people[person].posts.count - state.people[person].unpublishedPosts
+        let candidates = state.people.publishedPosts(of: person)
         // A private topic hides even posts that were written for everybody.
         guard candidates > 0, !state.topicRights.privateHashtags.isEmpty else { return candidates }
         let everybody = state.commonAccess(amongMembers: false)
@@ -76,10 +76,11 @@ package struct Outsiders {
         return count
     }
 
-    private func newestPublicPost(by person: PersonID) -> TupleID? {
+    private func newestPublicPost(by person: PersonID, above start: TupleID = .zero) -> TupleID? {
         let everybody = state.commonAccess(amongMembers: false)
         var (newest, rest) = (TupleID?.none, Self.searchedPosts)
         state.people[person].posts.forEach(newestFirst: true) { id in
+            guard id > start else { return false }
             if everybody.allows(id) { newest = id }
             rest -= 1
             return newest == nil && rest > 0

@@ -42,6 +42,11 @@ package final class PeopleTable: IndexTable {
     package func number(of name: AccountName) -> PersonID? { numbers[name] }
     package func name(of person: PersonID) -> AccountName { rows[person.index].name }
 
+    /// The number of the person's posts that were written for visitors. This copies no row.
+    func publishedPosts(of person: PersonID) -> Int {
+        rows[person.index].posts.count - rows[person.index].unpublishedPosts
+    }
+
     package func posts(by name: AccountName) -> StoredList { numbers[name].map { self[$0].posts } ?? .empty }
     package func hasPosts(by name: AccountName) -> Bool { numbers[name].map { !self[$0].posts.isEmpty } ?? false }
     package func directs(of name: AccountName) -> StoredList { numbers[name].map { self[$0].directs } ?? .empty }
